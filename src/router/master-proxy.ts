@@ -87,7 +87,7 @@ export class MasterProxy {
   async ask(url: string, signkey: string, timeoutMs: number): Promise<unknown> {
     const authorization = basicAuth('root', signkey)
     const {status, body} = await this.forward({method: 'POST', url, authorization, body: emptyObject, timeoutMs})
-    const answer = envelopeOf(body)
+    const answer: MasterEnvelope = Object(jsonOrNull(body) ?? {msg: 'the response is not JSON'})
     if (answer.code === 0) return answer.data
     const detail = `a master refused the request: ${answer.msg ?? `HTTP status ${status}`}`
     if (status === 401) {
@@ -121,9 +121,7 @@ export class MasterProxy {
 
 const emptyObject = new TextEncoder().encode('{}')
 
-function envelopeOf(body: Uint8Array): {code?: number; msg?: string; data?: unknown} {
-  return Object(jsonOrNull(body) ?? {msg: 'the response is not JSON'})
-}
+type MasterEnvelope = {code?: number; msg?: string; data?: unknown}
 
 function codeOf(thrown: unknown): string | null {
   if (!(thrown instanceof Error)) return null

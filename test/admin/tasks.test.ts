@@ -4,6 +4,7 @@ import {clusterProcesses} from '../../src/admin/topics/restart/cluster-processes
 import {nextMove} from '../../src/admin/topics/restart/restart-move.js'
 import {listTasks} from '../../src/admin/topics/tasks/list-tasks.js'
 import {nodeId} from '../../src/entity/ids.js'
+import type {RaftStatus} from '../../src/entity/report.js'
 import type {RollingRestart} from '../../src/entity/routine.js'
 import {ClusterFixture, keys} from './cluster-fixture.js'
 
@@ -77,6 +78,10 @@ test('an upgrade asks the next process when the last is back with its version, a
   expect(move).toThrow('nothing may start it again')
   runs(2, 'new2', '2')
   expect(move()).toEqual({do: 'end'})
+  const status = cluster.infos.get(3)?.get(1)?.raft_status as RaftStatus
+  cluster.changeInfo(3, 1, {raft_status: {...status, Leader: 0}})
+  expect(move()).toMatchObject({do: 'wait'})
+  cluster.changeInfo(3, 1, {raft_status: status})
   cluster.fail(3)
   expect(move()).toMatchObject({do: 'wait'})
 })

@@ -364,7 +364,8 @@ describe('a local server', () => {
     expect([code, body.data]).toEqual([0, [expect.objectContaining({conf})]])
     expect(cluster.servers[2]?.process.isRunning).toBe(false)
     restarted = conf
-    expect((await run('health')).code).toBe(0)
+    const health = await run('health', '--explain')
+    expect(health.code, health.stdout).toBe(0)
   })
 
   test('can be stopped only if every partition keeps a majority', async () => {

@@ -1,9 +1,11 @@
 /** What is wrong with an etcd that does not answer, and the command that brings it back. Pure. */
+
 import type {LoadedConfig} from '../../config/loaded.js'
 import {addressIn, type PortState} from '../../env/net/port-state.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {type Message, texts} from '../messages/message.js'
 import {isVearch} from '../session/product/product.js'
+import {isThere} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {registeredMaster} from '../snapshot/states/registered-master.js'
 import {endAndStartAgain, type Started, startAgain, usualStart} from './remedies/start-commands.js'
@@ -91,9 +93,13 @@ export function hasExternalStore({config}: Pick<ClusterSnapshot, 'config'>): boo
 }
 
 /** Null if etcd answers, or was not asked. */
-export function observedStoreFault({store, metadata, config}: ClusterSnapshot): StoreFault | null {
+export function observedStoreFault(snapshot: ClusterSnapshot): StoreFault | null {
+  const {store, metadata, config, certificates = [], takenAtMs} = snapshot
   if (store.answered || store.noAnswer.reason === 'notAsked') return null
   const isExternal = hasExternalStore({config})
   const hostOf = (endpoint: string) => (isExternal ? null : registeredMaster(endpoint, 'etcd_client_port', metadata))
-  return storeFault(store.noAnswer.ports ?? {}, hostOf, config.answered ? config.value : null, isVearch(metadata))
+  // Calls with an expired certificate may end as a timeout, so an open port does not show that etcd is frozen.
+  const mayBeExpired = isThere(store.noAnswer) && certificates.some(({expiresAtMs}) => expiresAtMs <= takenAtMs)
+  const ports = mayBeExpired ? {} : (store.noAnswer.ports ?? {})
+  return storeFault(ports, hostOf, config.answered ? config.value : null, isVearch(metadata))
 }

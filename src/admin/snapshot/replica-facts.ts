@@ -338,3 +338,8 @@ export function indexStatesOf({listing}: ObservedPartition, info: PartitionInfo)
     if (states[name] === 'READY' && !isScalarIndexType(type) && type !== 'FLAT') states[name] = 'UNINDEXED'
   return states
 }
+
+/** Whether a member has not heard from a leader yet. After a short restart, the leader takes a moment to miss it. */
+export function awaitsLeader(observed: ObservedPartition): boolean {
+  return intendedReplicas(observed).some((node) => observed.replicas.get(node)?.info?.raft_status?.Leader === 0)
+}

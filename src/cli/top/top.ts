@@ -94,7 +94,7 @@ class Top {
         this.#state = pressed(before, key, {
           rows: this.#arranged.rows.length,
           page: this.#page,
-          columns: sortableColumns(this.#view),
+          columns: Object.entries(this.#view.columns).flatMap(([name, {wide}]) => (wide === true ? [] : [name])),
           nameAt: (index) => this.#nameAt(index),
         })
         if (this.#state.hasLeft) this.#left.abort()
@@ -245,10 +245,6 @@ function orderOf(sort: string | null): RowOrder {
   if (sort === null) return null
   const [column = '', direction] = sort.split(':')
   return {column, isDescending: direction === 'desc'}
-}
-
-function sortableColumns({columns}: View<unknown>): string[] {
-  return Object.entries(columns).flatMap(([name, {wide}]) => (wide === true ? [] : [name]))
 }
 
 /** The lines that Enter opens for a row: what `node show` and `partitions show` print about it. */

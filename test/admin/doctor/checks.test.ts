@@ -1225,6 +1225,18 @@ test('a server whose certificate has expired is not called down or frozen', () =
   ])
 })
 
+test('an etcd that times out is called frozen only if no certificate has expired', () => {
+  const nextWith = (daysLeft: number) => {
+    const snapshot = fixture((cluster) => {
+      cluster.certificates.set(2, daysLeft)
+      const noAnswer = {reason: 'late', detail: 'no answer in time', ports: {'10.0.0.9:2370': 'open'}} as const
+      cluster.store = {answered: false, noAnswer, source: {from: 'store', question: 'status'}}
+    })
+    return findingsOf(checkOf('VC140'), snapshot).map(({message}) => message.id)
+  }
+  expect([nextWith(100), nextWith(-1)]).toEqual([['store.fault.open'], ['store.fault']])
+})
+
 test('every doctor check has a test in this file', () => {
   expect(new Set(rows.map(([, code]) => code))).toEqual(new Set(catalogue.map(({code}) => code)))
 })

@@ -30,7 +30,7 @@ function meaning(keys: Keys, change: KeyChange): readonly Happening[] {
       return leased(was && serverAt(was), is && serverAt(is), without(fieldChanges(was, is), addressFields))
     case 'router':
     case 'duty':
-      return leased(before && textIn(before), after && textIn(after), [])
+      return leased(before && text.decode(before), after && text.decode(after), [])
     case 'failServer':
       if (before !== null && after !== null) return []
       return [{kind: 'lease', change: after === null ? 'failure record deleted' : 'failed'}]
@@ -159,6 +159,4 @@ function recordIn(value: Uint8Array | null): Fields | null {
   return value === null ? null : fieldsIn(value)
 }
 
-function textIn(value: Uint8Array): string {
-  return new TextDecoder().decode(value)
-}
+const text = new TextDecoder()

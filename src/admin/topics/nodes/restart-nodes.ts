@@ -23,7 +23,7 @@ import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot, collectUntil} from '../../snapshot/collect-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
-import {leadersByNode} from '../../snapshot/replica-facts.js'
+import {awaitsLeader, leadersByNode} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {registeredServer} from './registered.js'
 import {type DetachRequest, startInBackground} from './start-detached.js'
@@ -239,5 +239,6 @@ function isServing(snapshot: ClusterSnapshot, node: NodeId): boolean {
 
 function isHealthy(snapshot: ClusterSnapshot, node: NodeId): boolean {
   const held = [...snapshot.partitions.values()].filter((observed) => intendedReplicas(observed).includes(node))
-  return isServing(snapshot, node) && held.every((observed) => partitionHealth(observed, snapshot).state === 'ok')
+  const areOk = held.every((observed) => partitionHealth(observed, snapshot).state === 'ok')
+  return isServing(snapshot, node) && areOk && !held.some(awaitsLeader)
 }

@@ -18,6 +18,7 @@ import {type Message, texts} from '../../messages/message.js'
 import {type Objection, overrule, proposal} from '../../session/changes/proposal.js'
 import {restartIn} from '../../session/records/metadata-reader.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {awaitsLeader} from '../../snapshot/replica-facts.js'
 import {runningBackups} from '../tasks/list-tasks.js'
 import {type ClusterProcess, clusterProcesses, execExample, processOfStep} from './cluster-processes.js'
 
@@ -62,6 +63,7 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   }
   const {word, reasons} = healthOf(snapshot)
   if (word !== 'OK') return wait(waitingForHealth, ...reasons.slice(0, 1))
+  if ([...snapshot.partitions.values()].some(awaitsLeader)) return wait(waitingForHealth)
   const [due] = dueSteps(record, all)
   if (due === undefined) return {do: 'end'}
   const {at, process} = due

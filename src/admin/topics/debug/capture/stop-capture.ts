@@ -93,11 +93,8 @@ async function bundleCapture(disk: Disk, capture: Capture, ended: CaptureEnd): P
   for await (const line of backupLines(reading, sample.at, {bundle: bundledIn(last), capture: captured}))
     lines.push(line)
   const text = lines.join('')
-  if (await disk.exists(file))
-    throw refused(
-      sentence`file ${file} already exists`,
-      sentence`move it away, then run vearchctl debug capture stop ${id}`,
-    )
+  const hint = sentence`move it away, then run vearchctl debug capture stop ${id}`
+  if (await disk.exists(file)) throw refused(sentence`file ${file} already exists`, hint)
   const unfinished = `${file}.partial`
   await writePrivately(unfinished, text)
   await disk.rename(unfinished, file)
