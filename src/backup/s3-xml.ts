@@ -15,8 +15,8 @@ interface OpenElement extends XmlElement {
 
 /** Returns the root element, or null if the bytes are not one whole document. Attributes are left out. */
 export function parseXml(bytes: Uint8Array): XmlElement | null {
-  const xml = isUtf8(bytes) ? new TextDecoder().decode(bytes).replace(/^\s*<\?xml[^>]*>/, '') : undefined
-  if (xml === undefined) return null
+  if (!isUtf8(bytes)) return null
+  const xml = new TextDecoder().decode(bytes).replace(/^\s*<\?xml[^>]*>/, '')
   const document: OpenElement = {name: '', text: '', children: []}
   const open = [document]
   const token = /<(\/?)([A-Za-z][\w:.-]*)((?:\s[^<>]*)?\/?)>|[^<]+/y

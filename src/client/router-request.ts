@@ -44,9 +44,8 @@ export class RouterRequests {
   ) {
     if (routers.length === 0) throw paramError('a client needs the URL of a router')
     const {user, password, timeoutMs = timeoutMsDefault} = options
-    if (!(Number.isFinite(timeoutMs) && timeoutMs > 0)) {
+    if (!(Number.isFinite(timeoutMs) && timeoutMs > 0))
       throw paramError(`Client: timeoutMs is ${timeoutMs}, but takes a number of milliseconds above 0`)
-    }
     this.#headers = {
       'content-type': 'application/json',
       ...((user ?? password) === undefined ? {} : {authorization: basicAuth(user ?? 'root', password ?? '')}),

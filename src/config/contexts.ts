@@ -21,7 +21,7 @@ export function parseContexts(text: string, path: string): ReadonlyMap<string, C
   return new Map(Object.entries(tablesIn(text, path)).map(([name, table]) => [name, contextIn(table, name, path)]))
 }
 
-/** Such a name needs no quotes in TOML and no escapes in a file name. The parser of TOML fails on names that all objects have. */
+/** Such a name needs no quotes in TOML and no escapes in a file name. The TOML parser fails on keys of `Object.prototype`. */
 export function requireContextName(name: string): void {
   if (name in {}) throw new CodedError('USAGE', `${name} is a reserved name`, {hint: 'choose another one'})
   if (/^[A-Za-z0-9_-]+$/.test(name)) return

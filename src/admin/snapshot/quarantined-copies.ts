@@ -12,7 +12,7 @@ export interface QuarantineLine {
   readonly bytes: number
   /** Null if nothing can begin with it, or if the server does not tell. */
   readonly documents: number | null
-  /** Null in the same cases. */
+  /** The raft position of these documents; null if unknown. */
   readonly position: QuarantinePosition | null
   /** When it was put into quarantine. */
   readonly since: string
@@ -21,8 +21,8 @@ export interface QuarantineLine {
 }
 
 /**
- * The copies that a partition could begin with, the one with the latest writes first. A server that was down for long puts an old copy
- * into quarantine late. So `since` orders only the copies whose position is unknown or belongs to another space.
+ * The copies that a partition could be restored from, best first. They are ordered by their raft position, because a server that was
+ * down for long quarantines an old copy late. A copy without a position in this space keeps its rank by `since`, newest first.
  */
 export function usableCopies(
   lines: readonly QuarantineLine[],
@@ -31,8 +31,8 @@ export function usableCopies(
   const byTime = lines
     .filter(({documents}) => (documents ?? 0) > 0)
     .toSorted((a, b) => Date.parse(b.since) - Date.parse(a.since))
-  const isPlaced = (line: QuarantineLine): line is QuarantineLine & {readonly position: QuarantinePosition} =>
+  const hasPosition = (line: QuarantineLine): line is QuarantineLine & {readonly position: QuarantinePosition} =>
     line.position !== null && listing !== null && isSameSpace(line.position.space, listing.space.value)
-  const placed = byTime.filter(isPlaced).sort(({position: a}, {position: b}) => b.term - a.term || b.index - a.index)
-  return byTime.map((line) => (isPlaced(line) ? (placed.shift() ?? line) : line))
+  const sorted = byTime.filter(hasPosition).sort(({position: a}, {position: b}) => b.term - a.term || b.index - a.index)
+  return byTime.map((line) => (hasPosition(line) ? (sorted.shift() ?? line) : line))
 }

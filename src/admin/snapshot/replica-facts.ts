@@ -339,7 +339,7 @@ export function indexStatesOf({listing}: ObservedPartition, info: PartitionInfo)
   return states
 }
 
-/** Whether a member has not heard from a leader yet. After a short restart, the leader takes a moment to miss it. */
+/** Whether a member has not heard from a leader yet. After a short restart, the leader may still report it as reachable. */
 export function awaitsLeader(observed: ObservedPartition): boolean {
   return intendedReplicas(observed).some((node) => observed.replicas.get(node)?.info?.raft_status?.Leader === 0)
 }

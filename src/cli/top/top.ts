@@ -94,7 +94,7 @@ class Top {
         this.#state = pressed(before, key, {
           rows: this.#arranged.rows.length,
           page: this.#page,
-          columns: Object.entries(this.#view.columns).flatMap(([name, {wide}]) => (wide === true ? [] : [name])),
+          columns: sortableColumns(this.#view),
           nameAt: (index) => this.#nameAt(index),
         })
         if (this.#state.hasLeft) this.#left.abort()
@@ -246,6 +246,9 @@ function orderOf(sort: string | null): RowOrder {
   const [column = '', direction] = sort.split(':')
   return {column, isDescending: direction === 'desc'}
 }
+
+const sortableColumns = ({columns}: View<unknown>): string[] =>
+  Object.entries(columns).flatMap(([name, {wide}]) => (wide === true ? [] : [name]))
 
 /** The lines that Enter opens for a row: what `node show` and `partitions show` print about it. */
 export interface DetailSource {

@@ -192,7 +192,7 @@ export class Merges {
   }
 }
 
-/** A caller that leaves with `caller`, or for good when one of the present indexes is dropped. */
+/** Aborts when `caller` does, or when one of the current indexes is dropped. It stays aborted if that index is added again. */
 function untilIndexDropped(parts: PartList, caller: Caller): Caller {
   const {schema} = parts
   const isGone = (key: string) => !indexKeysOf(parts.schema).includes(key)

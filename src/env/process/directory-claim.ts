@@ -120,7 +120,7 @@ export async function openFilesOf(pid: number): Promise<string[]> {
   return files.filter(isAbsolute)
 }
 
-/** Returns the file that has the standard error of a process, under the same conditions; null unless this user can write to it. */
+/** Returns the file that receives a process's stderr, on Linux; null unless it is a regular file that this user can write. */
 export async function outputFileOf(pid: number): Promise<string | null> {
   const path = await readlink(`/proc/${pid}/fd/2`).catch(() => '')
   const found = await access(path, constants.W_OK)
@@ -190,7 +190,7 @@ export async function startFromPs(pid: number): Promise<string | null> {
   return Number.isNaN(startedAtMs) ? null : String(startedAtMs / 1_000)
 }
 
-/** Returns whether the process exists. Signal 0 only checks that. */
+/** Sends the signal, or none if it is 0, and returns whether the process exists. */
 export function signalProcess(pid: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return pid > 0 && process.kill(pid, signal)

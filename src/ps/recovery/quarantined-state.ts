@@ -50,7 +50,7 @@ export async function contentIn(disk: Disk, directory: string, id: PartitionId):
 /**
  * The initial state of a group that is recreated after `term`. Its log begins after that state, so replicas that join later get a
  * checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it belongs to another space, or has other
- * fields than the space had. An engine adopts the indexes of the space, and its later changes of fields, when it is opened.
+ * fields that no later change of the space explains. An engine adopts the current fields and indexes when it is opened.
  */
 export async function firstStateIn(
   disk: Disk,

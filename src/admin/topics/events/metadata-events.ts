@@ -30,7 +30,7 @@ function meaning(keys: Keys, change: KeyChange): readonly Happening[] {
       return leased(was && serverAt(was), is && serverAt(is), without(fieldChanges(was, is), addressFields))
     case 'router':
     case 'duty':
-      return leased(before && text.decode(before), after && text.decode(after), [])
+      return leased(before && utf8.decode(before), after && utf8.decode(after), [])
     case 'failServer':
       if (before !== null && after !== null) return []
       return [{kind: 'lease', change: after === null ? 'failure record deleted' : 'failed'}]
@@ -159,4 +159,4 @@ function recordIn(value: Uint8Array | null): Fields | null {
   return value === null ? null : fieldsIn(value)
 }
 
-const text = new TextDecoder()
+const utf8 = new TextDecoder()

@@ -29,7 +29,7 @@ export async function prepareUndo(
   recorded: readonly JournalledChange[],
   txn: string | null,
 ): Promise<PreparedChange> {
-  const journal = await withoutLostUndos(meta, recorded)
+  const journal = await withoutUnapplied(meta, recorded)
   const change = txn === null ? lastChange(journal) : namedChange(journal, txn)
   const {begun} = change
   // With the former record, the old replicas would return as a second raft group.
@@ -66,13 +66,13 @@ export async function prepareUndo(
 }
 
 /** Leaves out the undos whose outcome was not recorded, and whose keys still have the values from before. */
-async function withoutLostUndos(meta: MetaReading, journal: readonly JournalledChange[]): Promise<JournalledChange[]> {
-  const lost = new Set<JournalledChange>()
+async function withoutUnapplied(meta: MetaReading, journal: readonly JournalledChange[]): Promise<JournalledChange[]> {
+  const unapplied = new Set<JournalledChange>()
   for (const undo of journal.filter((change) => isUndoing(change) && isUncertain(change))) {
     const areAsBefore = undo.begun.changes.map(async ({key, before}) => isAsLeft(await meta.get(key), before, null))
-    if ((await Promise.all(areAsBefore)).every(Boolean)) lost.add(undo)
+    if ((await Promise.all(areAsBefore)).every(Boolean)) unapplied.add(undo)
   }
-  return journal.filter((change) => !lost.has(change))
+  return journal.filter((change) => !unapplied.has(change))
 }
 
 /** Identifies the command that made a change. */

@@ -152,12 +152,12 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
   }
   requireConfig(await readConfig(session.env, conf))
   const output = await outputFileOf(running.pid)
-  const start = {words, output, waitMs: session.options.timeoutMs, defaults: server ? labelsOf(server) : {}}
+  const start = {words, output, waitMs: session.options.timeoutMs, defaults: server ? labelVariables(server) : {}}
   return {conf, start, node, process: running}
 }
 
 /** A server may have got these from an environment that this command does not have. */
-function labelsOf({host_ip, host_rack, host_zone}: Server): NodeJS.ProcessEnv {
+function labelVariables({host_ip, host_rack, host_zone}: Server): NodeJS.ProcessEnv {
   return {VEARCH_HOST_IP: host_ip, VEARCH_HOST_RACK: host_rack, VEARCH_HOST_ZONE: host_zone}
 }
 

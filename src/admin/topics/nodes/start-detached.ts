@@ -14,7 +14,7 @@ export interface DetachRequest {
   readonly output: string | null
   readonly waitMs: number
   readonly onProgress?: OnProgress
-  /** Environment variables, unless this process has them. */
+  /** Default values of environment variables; those of this process take precedence. */
   readonly defaults?: NodeJS.ProcessEnv
 }
 

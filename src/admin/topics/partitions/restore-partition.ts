@@ -87,8 +87,8 @@ export async function preparePartitionRestore(
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
   const source =
     copy === null ? 'without documents' : `with ${copy.documents} documents, in quarantine since ${copy.since}`
-  const isServing = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
-  const instead = isServing && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
+  const isLeaderOpen = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
+  const instead = isLeaderOpen && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
   const step = `begin ${subject} anew on node ${target}, ${source}${instead}`
   const objections = isEmpty ? copyObjections(copies) : []
   return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null}, objections)
@@ -124,7 +124,6 @@ export function survivor(
   const isLost = hasLostMajority(observed, awayFrom(snapshot, observed))
   const isChosen = (replica: Survivor) => !replica.info.error && (node === null || replica.node === node)
   const holders = running(observed)
-    .flatMap((replica) => (replica.info === null ? [] : [{...replica, info: replica.info}]))
     .filter((replica) => replica.info.doc_num > 0 || (isLost && isChosen(replica) && hasUnapplied(replica.info)))
     .sort((a, b) => progress(b, 'Commit') - progress(a, 'Commit') || progress(b, 'Index') - progress(a, 'Index'))
   const [first] = holders
