@@ -9,9 +9,11 @@ export const partitionsChinese = {
   '{}/{} is not partitioned by date': '{0}/{1} 不是按日期分区的',
   'a space gets its ranges when it is created, with "partition_rule"': '空间的范围在创建时由 "partition_rule" 指定',
   'no server serves documents of partition {}, and the copy on node {} has {}; to use it: vearchctl partitions restore {}':
-    '没有服务器提供分区 {0} 的文档，而节点 {1} 上的副本有 {2} 个；要使用它：vearchctl partitions restore {3}',
+    '没有服务器提供分区 {0} 的文档，而节点 {1} 上的副本有 {2}；要使用它：vearchctl partitions restore {3}',
   'no server that is up has documents of partition {} in quarantine': '没有在线服务器的隔离区中有分区 {0} 的文档',
-  'node {} has a copy with {} documents in quarantine': '节点 {0} 的隔离区中有一份含 {1} 个文档的副本',
+  'node {} has a copy in quarantine, with {}': '节点 {0} 的隔离区中有一份副本，有 {1}',
+  'to restore the checkpoint without the later writes, move {} elsewhere':
+    '要只恢复检查点而不含其后的写入，请把 {0} 移到别处',
   'node {} is down and may still have all documents; first try to bring it back: {}':
     '节点 {0} 已下线，可能仍有全部文档；请先尝试让它恢复：{1}',
   'node {} was replaced; if its old data directory still exists, first start a server on it':

@@ -143,6 +143,8 @@ export const statesChinese = {
   'node {node} has its data: {docs} {docs|document|documents}': '节点 {node} 有它的数据：{docs} 个文档',
   'node {node} has a copy in quarantine since {since}: {docs} {docs|document|documents}':
     '节点 {node} 的隔离区中有一份副本，隔离于 {since}：{docs} 个文档',
+  'its log has {writes} more {writes|write|writes}, which a restore replays':
+    '其日志中还有 {writes} 次写入，恢复时会重放',
   'if its documents were not deleted on purpose, restore a backup of the space or load them again':
     '如果它的文档不是有意删除的，请恢复该空间的备份或重新导入',
   'no server has another copy: restore a backup of the space, or accept the loss and let the partition begin without documents':

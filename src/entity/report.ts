@@ -109,7 +109,11 @@ export interface QuarantinedReplica {
   readonly time_stamp: number
   /** Its space or range was deleted, at this version of the space, and can be undeleted until then, in seconds since the epoch. */
   readonly shelved?: {readonly version: number; readonly until: number}
+  readonly tail?: LogTail
 }
+
+/** The number of writes in a log after the newest checkpoint, and the log's last entry. */
+export type LogTail = {readonly writes: number; readonly term: number; readonly index: number}
 
 /** Something that a server keeps although nothing uses it any more. */
 export interface QuarantinedData {
@@ -120,9 +124,11 @@ export interface QuarantinedData {
   /** Seconds since the epoch. */
   readonly time_stamp: number
   readonly bytes: number
-  /** The documents that a new replica would begin with. Absent if none could, and in answers of earlier versions. */
+  /** The documents in its checkpoint. Absent if no replica could begin with it, and in answers of earlier versions. */
   readonly documents?: number
-  /** The last entry of the log that these documents include. */
+  /** The writes that a restore would replay after these documents. */
+  readonly log_writes?: number
+  /** The last entry that a restore would include. */
   readonly position?: QuarantinePosition
 }
 

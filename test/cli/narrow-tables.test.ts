@@ -16,13 +16,14 @@ test('the reason and the path of data in quarantine are whole', async () => {
     partition: partitionId(1),
     bytes: 10_728_254,
     documents: 3,
+    logWrites: 0,
     position: null,
     since: '2026-12-04T10:00:00.000Z',
     reason: 'replica change 1 (move_replica) removed the partition from node 2',
     path: '/export/vearch/datas/aside/2-1',
   }
-  expect(await render([line], quarantineView, terminal)).toBe(`NODE   ID   BYTES      DOCS   SINCE
-2      1    10728254   3      2026-12-04T10:00:00.000Z
+  expect(await render([line], quarantineView, terminal)).toBe(`NODE   ID   BYTES      DOCS   SINCE                      LOG-WRITES
+2      1    10728254   3      2026-12-04T10:00:00.000Z   0
     ${line.reason}
     ${line.path}
 `)

@@ -486,6 +486,57 @@ describe('a running partition server', () => {
     })
   })
 
+  /** Returns a server that has moved its partition into quarantine after a kill, with four writes in the log alone. */
+  async function quarantinedAfterKill(): Promise<{ps: PartitionServer; directory: string}> {
+    const first = await serving()
+    const upsert = (...documents: ReturnType<typeof whole>[]) =>
+      call(first, 'upsert', {partitionId: one, documents: encodeDocuments(documents)})
+    await upsert(whole('a', 1), whole('b', 2))
+    await call(first, 'flush', {partitionId: one})
+    await upsert(whole('c', 3))
+    await upsert(whole('a', 4))
+    await call(first, 'delete', {partitionId: one, ids: ['b']})
+    await upsert(whole('d', 5))
+    const data = join(root, 'copy')
+    copyAtRest(join(root, 'data'), data)
+    await first.stop()
+    const ps = await started({data})
+    const retirement = {partitionId: one, change: Number.MAX_SAFE_INTEGER, reason: 'test'}
+    await call(ps, 'retireReplica', retirement)
+    const [copy] = (await call(ps, 'quarantine', {})).data
+    expect(copy).toMatchObject({documents: 2, log_writes: 4})
+    return {ps, directory: copy?.directory ?? ''}
+  }
+
+  it('begins anew with the writes that a copy has in its log alone', async () => {
+    const {ps, directory} = await quarantinedAfterKill()
+    expect(await call(ps, 'beginAnew', {partitionId: one, space: hnswSpace(), directory, term: 1})).toEqual({
+      documents: 3,
+    })
+    await until('the partition leads', async () => (master.leaders.at(-1)?.term ?? 0) > 1)
+    await call(ps, 'upsert', {partitionId: one, documents: encodeDocuments([whole('e', 6)])})
+    const got = await call(ps, 'get', {partitionId: one, ids: [...'abcde'], projection: everything, leader: true})
+    expect(got.documents).toEqual([
+      {docid: 0, ...whole('a', 4)},
+      {docid: 2, ...whole('c', 3)},
+      {docid: 3, ...whole('d', 5)},
+      {docid: 4, ...whole('e', 6)},
+    ])
+  })
+
+  it('refuses a copy whose log is damaged, and begins with its checkpoint once the log is moved away', async () => {
+    const {ps, directory} = await quarantinedAfterKill()
+    const raft = join(directory, 'raft')
+    const segment = join(raft, segmentNames(await readdir(raft))[0] ?? '')
+    const bytes = await readFile(segment)
+    await writeFile(segment, bytes.fill(0xff, bytes.length >> 1, (bytes.length >> 1) + 8))
+    const begin = () => call(ps, 'beginAnew', {partitionId: one, space: testSpace(), directory, term: 1})
+    await expect(begin()).rejects.toMatchObject({errorName: 'DATA_CORRUPT', hint: expect.stringContaining(raft)})
+    await rm(raft, {recursive: true})
+    expect((await call(ps, 'quarantine', {})).data).toMatchObject([{documents: 2, log_writes: 0}])
+    expect(await begin()).toEqual({documents: 2})
+  })
+
   it('reports its leaders to the second master when the first is down', async () => {
     const down = new TestMaster(repository)
     await down.start()

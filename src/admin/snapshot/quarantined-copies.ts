@@ -2,6 +2,7 @@
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {QuarantinePosition} from '../../entity/report.js'
+import {type Sentence, sentence} from '../../entity/sentence.js'
 import {isSameSpace} from '../../entity/space.js'
 import type {ObservedPartition} from './observed-partition.js'
 
@@ -12,12 +13,20 @@ export interface QuarantineLine {
   readonly bytes: number
   /** Null if nothing can begin with it, or if the server does not tell. */
   readonly documents: number | null
-  /** The raft position of these documents; null if unknown. */
+  /** The writes after these documents that are in its log alone. A restore replays them. */
+  readonly logWrites: number
+  /** The last entry that a restore would include; null if unknown. */
   readonly position: QuarantinePosition | null
   /** When it was put into quarantine. */
   readonly since: string
   readonly reason: string
   readonly path: string
+}
+
+export function contentText(documents: number | null, hasLogWrites: boolean): Sentence {
+  return hasLogWrites
+    ? sentence`${documents} documents and further writes in its log`
+    : sentence`${documents} documents`
 }
 
 /**
@@ -29,7 +38,7 @@ export function usableCopies(
   {listing}: ObservedPartition,
 ): readonly QuarantineLine[] {
   const byTime = lines
-    .filter(({documents}) => (documents ?? 0) > 0)
+    .filter(({documents, logWrites}) => (documents ?? 0) + logWrites > 0)
     .toSorted((a, b) => Date.parse(b.since) - Date.parse(a.since))
   const hasPosition = (line: QuarantineLine): line is QuarantineLine & {readonly position: QuarantinePosition} =>
     line.position !== null && listing !== null && isSameSpace(line.position.space, listing.space.value)

@@ -11,6 +11,7 @@ export const quarantineView = viewOf<QuarantineLine>('path', {
   ...fieldColumns('since'),
   reason: {get: ({reason}) => reason, narrow: 'below'},
   path: {get: ({path}) => path, narrow: 'below'},
+  'log-writes': {get: ({logWrites}) => logWrites},
 })
 
 export const restoredView = viewOf<RestoredPartition>('partition', {

@@ -17,7 +17,7 @@ import {paramError} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
-import {replayShippedLog} from './log-replay.js'
+import {type ReplayHost, replayShippedLog} from './log-replay.js'
 import type {TokenBucket} from './token-bucket.js'
 
 type BackupEnv = Pick<Env, 'disk' | 'clock' | 'random'>
@@ -101,7 +101,7 @@ export const emptyState: FirstState = {
 
 /** Errors: those of the storage; DATA_CORRUPT if the backup is damaged. */
 export async function stateFrom(
-  host: Parameters<typeof replayShippedLog>[0],
+  host: ReplayHost,
   {storage, source, state, replay}: Omit<PsRequest<'restorePartition'>, 'partitionId' | 'space'>,
   signal: AbortSignal,
 ): Promise<FirstState> {

@@ -17,6 +17,7 @@ import type {GroupLog, SharedLog} from '../../raftstore/log.js'
 import {WriteAheadLog} from '../../raftstore/wal/write-ahead-log.js'
 import {PartitionFiles} from '../replica/partition-files.js'
 import {isSameOwner, storedOwner} from '../replica/replica-owner.js'
+import {logTail} from './quarantined-log.js'
 
 /** Limit for each partition of a space; the oldest copy is removed when a newer one is added. */
 const keptMax = 2
@@ -41,6 +42,8 @@ export async function quarantine(
   const {disk, clock} = parts.env
   const taken = (await numbersOf(files)).at(-1) ?? 0
   const directory = join('aside', `${files.id}-${taken + 1}`)
+  // Damaged or newer data goes into quarantine too.
+  const tail = await logTail(files, parts.sharedLog.group(files.id)).catch(() => null)
   await disk.makeDirectory(join(files.root, directory))
   await files.writeQuarantineNote({
     partition_id: files.id,
@@ -48,6 +51,7 @@ export async function quarantine(
     reason,
     time_stamp: Math.floor(clock.wallMs() / 1_000),
     ...(shelved && {shelved}),
+    ...(tail && {tail}),
   })
   return finishQuarantine(parts, files, spared)
 }

@@ -24,8 +24,7 @@ export async function quarantinedData(
   const found: QuarantinedData[] = []
   for (const replica of await listQuarantined(disk, roots)) {
     if ((replica.shelved?.until ?? 0) * 1_000 > nowMs) continue
-    const content = await contentIn(disk, replica.directory, replica.partition_id)
-    found.push({...replica, bytes: await bytesBelow(disk, replica.directory), ...content})
+    found.push({...replica, bytes: await bytesBelow(disk, replica.directory), ...(await contentIn(disk, replica))})
   }
   for (const directory of await damagedLogs(disk, raftDirectory(roots[0] ?? ''))) {
     const note = await readSealed<DamagedLogNote>(disk, join(directory, damagedLogNote)).catch(() => null)

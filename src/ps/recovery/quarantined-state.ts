@@ -1,18 +1,21 @@
 /** Reads the state of a quarantined replica, and initialises a new replica from it. */
 
+import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
-import type {QuarantinedData} from '../../entity/report.js'
+import type {LogTail, QuarantinedData, QuarantinedReplica} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import {fieldsVersionOf, identityOf, isSameSpace, type Space} from '../../entity/space.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
+import {type ReplayHost, replayLog} from '../checkpoint/log-replay.js'
 import {emptyState, type FirstState} from '../checkpoint/partition-backup.js'
 import {linkCleanStop, oldCleanStop} from '../conversion/old-states.js'
 import {PartitionFiles} from '../replica/partition-files.js'
 import type {SavedImage} from '../state/partition-state-machine.js'
+import {commandsAfter} from './quarantined-log.js'
 
 interface QuarantinedImage {
   readonly image: SavedImage
@@ -40,11 +43,21 @@ export async function newestImage(disk: Disk, directory: string, id: PartitionId
 }
 
 /** Empty if the directory has no usable state. */
-export async function contentIn(disk: Disk, directory: string, id: PartitionId): Promise<Partial<QuarantinedData>> {
-  const found = await newestImage(disk, directory, id).catch(() => null)
+export async function contentIn(disk: Disk, copy: QuarantinedReplica): Promise<Partial<QuarantinedData>> {
+  const found = await newestImage(disk, copy.directory, copy.partition_id).catch(() => null)
   if (found === null) return {}
-  const {documents, space, term = 0, appliedIndex: index} = found.image
-  return {documents, position: {space: identityOf(space), term, index}}
+  const {writes, term, index} = await tailOf(disk, copy, found.image)
+  return {
+    documents: found.image.documents,
+    log_writes: writes,
+    position: {space: identityOf(found.image.space), term, index},
+  }
+}
+
+/** An operator removes a damaged log to restore the checkpoint alone. */
+async function tailOf(disk: Disk, {tail, directory}: QuarantinedReplica, image: SavedImage): Promise<LogTail> {
+  if (tail !== undefined && (await disk.exists(join(directory, 'raft')))) return tail
+  return {writes: 0, term: image.term ?? 0, index: image.appliedIndex}
 }
 
 /**
@@ -53,10 +66,12 @@ export async function contentIn(disk: Disk, directory: string, id: PartitionId):
  * fields that no later change of the space explains. An engine adopts the current fields and indexes when it is opened.
  */
 export async function firstStateIn(
-  disk: Disk,
-  {directory, id, space, term}: {directory: string | null; id: PartitionId; space: Space; term: number},
+  host: ReplayHost,
+  {copy, space, term}: {copy: QuarantinedReplica | null; space: Space; term: number},
 ): Promise<FirstState> {
-  if (directory === null) return {...emptyState, appliedIndex: 1, term}
+  if (copy === null) return {...emptyState, appliedIndex: 1, term}
+  const {disk} = host.env
+  const {directory, partition_id: id} = copy
   const found = await newestImage(disk, directory, id)
   if (found === null)
     throw new CodedError('DATA_CORRUPT', sentence`${directory} has no usable state of partition ${id}`)
@@ -73,13 +88,16 @@ export async function firstStateIn(
       sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
     )
   }
+  const tail = await tailOf(disk, copy, image)
+  const advance = (target: string) => replayLog(host, target, image, commandsAfter(host.env, directory, id, image), id)
   return {
-    appliedIndex: Math.max(1, image.appliedIndex),
-    term: Math.max(term, image.term ?? 0),
+    appliedIndex: Math.max(1, tail.index),
+    term: Math.max(term, tail.term),
     nextDocid: image.nextDocid,
     documents: image.documents,
     bytes: await bytesBelow(disk, found.directory),
     writeEngine,
+    ...(tail.writes > 0 && {advance}),
   }
 }
 

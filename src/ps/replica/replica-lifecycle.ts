@@ -206,15 +206,15 @@ export class ReplicaLifecycle {
     const documents = this.#partition?.documents ?? 0
     if (documents > 0) throw refused(sentence`node ${host.nodeId} serves partition ${id} with ${documents} documents`)
     const copies = await listQuarantined(env.disk, host.config.global.data)
-    if (directory !== null && !copies.some((copy) => copy.directory === directory && copy.partition_id === id))
-      throw paramError(sentence`${directory} is not in quarantine`)
+    const copy = copies.find((each) => each.directory === directory && each.partition_id === id) ?? null
+    if (directory !== null && copy === null) throw paramError(sentence`${directory} is not in quarantine`)
     const after = 1 + Math.max(term, sharedLog.group(id).hardState.term)
-    const first = await firstStateIn(env.disk, {directory, id, space, term: after})
+    const first = await firstStateIn(host, {copy, space, term: after})
     await this.quarantine('the partition began anew', directory)
     // Without files there was nothing to move, but there may be a log.
     await sharedLog.dropGroup(id)
     await this.#begin(space, firstMembership(id, space, host.nodeId), null, first)
-    return first.documents
+    return this.#partition?.documents ?? 0
   }
 
   /**

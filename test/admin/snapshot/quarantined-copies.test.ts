@@ -10,7 +10,7 @@ const space = identityOf(observed.listing?.space.value as Space)
 
 function copy(path: string, day: number, position: QuarantineLine['position'], documents = 1): QuarantineLine {
   const since = `2026-01-0${day}T00:00:00Z`
-  return {node: nodeId(1), partition: observed.id, bytes: 1, documents, position, since, reason: '', path}
+  return {node: nodeId(1), partition: observed.id, bytes: 1, documents, logWrites: 0, position, since, reason: '', path}
 }
 const order = (...lines: QuarantineLine[]) => usableCopies(lines, observed).map(({path}) => path)
 
@@ -22,6 +22,11 @@ test('the copy with the latest writes comes first, whenever it went into quarant
     copy('empty', 4, {space, term: 3, index: 7}, 0),
   ]
   expect(order(...lines)).toEqual(['latest', 'behind', 'old term'])
+})
+
+test('a copy whose documents are all in its log can be restored', () => {
+  const logged = {...copy('logged', 1, {space, term: 1, index: 9}, 0), logWrites: 7}
+  expect(order(copy('behind', 2, {space, term: 1, index: 5}), logged)).toEqual(['logged', 'behind'])
 })
 
 test('time decides for a copy of an earlier version, or of another space with the same ids', () => {

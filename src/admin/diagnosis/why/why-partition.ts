@@ -48,6 +48,7 @@ const say = texts({
   'why.partition.nowhere': 'partition {id} does not exist: neither the metadata nor any server has it',
   'why.partition.data': 'node {node} has its data: {docs} {docs|document|documents}',
   'why.partition.quarantined': 'node {node} has a copy in quarantine since {since}: {docs} {docs|document|documents}',
+  'why.partition.logged': 'its log has {writes} more {writes|write|writes}, which a restore replays',
   'why.partition.reload':
     'if its documents were not deleted on purpose, restore a backup of the space or load them again',
   'why.partition.noCopy':
@@ -89,8 +90,9 @@ function lossCauses(
   const [copy] = usableCopies(copies ?? [], observed)
   const next = `vearchctl partitions restore ${id}`
   if (copy !== undefined) {
-    const {node, documents, since} = copy
-    return [cause(say('why.partition.quarantined', {node, docs: documents, since}), {next})]
+    const {node, documents, since, logWrites: writes} = copy
+    const logged = writes > 0 ? [cause(say('why.partition.logged', {writes}))] : []
+    return [cause(say('why.partition.quarantined', {node, docs: documents, since}), {next, because: logged})]
   }
   if (emptiedPartitions(snapshot).has(id)) return [cause(say('why.partition.reload'))]
   const isServed = running(observed).some(({info}) => !info.error)

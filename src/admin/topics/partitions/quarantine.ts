@@ -10,7 +10,7 @@ import {type Objection, type Proposal, proposal} from '../../session/changes/pro
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
+import {contentText, type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
 import {soundReplicas} from '../../snapshot/replica-facts.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 
@@ -56,8 +56,8 @@ export function clearingObjections(
     const [newest] = usableCopies(copies, observed)
     if (newest === undefined || !lines.some(({node, path}) => node === newest.node && path === newest.path)) return []
     if (soundReplicas(observed).some(({info}) => (info?.doc_num ?? 0) > 0)) return []
-    const {node, documents} = newest
-    const what = sentence`no server serves documents of partition ${id}, and the copy on node ${node} has ${documents}; to use it: vearchctl partitions restore ${id}`
+    const content = contentText(newest.documents, newest.logWrites > 0)
+    const what = sentence`no server serves documents of partition ${id}, and the copy on node ${newest.node} has ${content}; to use it: vearchctl partitions restore ${id}`
     return [{guard: 'last-copy', reason: what}]
   })
 }
@@ -124,7 +124,16 @@ export async function deleteQuarantined(
 }
 
 function lineOf(node: NodeId, data: QuarantinedData): QuarantineLine {
-  const {partition_id, bytes, documents = null, position = null, time_stamp, reason, directory} = data
+  const {
+    partition_id,
+    bytes,
+    documents = null,
+    log_writes: logWrites = 0,
+    position = null,
+    time_stamp,
+    reason,
+    directory,
+  } = data
   const since = isoTime(time_stamp)
-  return {node, partition: partition_id, bytes, documents, position, since, reason, path: directory}
+  return {node, partition: partition_id, bytes, documents, logWrites, position, since, reason, path: directory}
 }

@@ -28,7 +28,7 @@ import {
   type ObservedPartition,
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
-import {type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
+import {contentText, type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
 import {type ListedPartition, running} from '../../snapshot/replica-facts.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
@@ -86,7 +86,9 @@ export async function preparePartitionRestore(
   }
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
   const source =
-    copy === null ? 'without documents' : `with ${copy.documents} documents, in quarantine since ${copy.since}`
+    copy === null
+      ? 'without documents'
+      : `with ${contentText(copy.documents, copy.logWrites > 0)}, in quarantine since ${copy.since}`
   const isLeaderOpen = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
   const instead = isLeaderOpen && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
   const step = `begin ${subject} anew on node ${target}, ${source}${instead}`
@@ -140,9 +142,7 @@ function hasUnapplied({raft_status: status}: PartitionInfo): boolean {
 }
 
 function contentOf(info: PartitionInfo): Sentence {
-  return hasUnapplied(info)
-    ? sentence`${info.doc_num} documents and further writes in its log`
-    : sentence`${info.doc_num} documents`
+  return contentText(info.doc_num, hasUnapplied(info))
 }
 
 function awayFrom(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId[] {
@@ -178,8 +178,8 @@ function awayObjections(snapshot: ClusterSnapshot, observed: ObservedPartition):
 
 function copyObjections([copy]: readonly QuarantineLine[]): Objection[] {
   if (copy === undefined) return []
-  const {node, documents} = copy
-  return [{guard: 'last-copy', reason: sentence`node ${node} has a copy with ${documents} documents in quarantine`}]
+  const content = contentText(copy.documents, copy.logWrites > 0)
+  return [{guard: 'last-copy', reason: sentence`node ${copy.node} has a copy in quarantine, with ${content}`}]
 }
 
 type Beginning =
