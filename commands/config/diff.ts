@@ -8,7 +8,7 @@ import {configDifferenceView} from '../../src/cli/views/config-view.js'
 export default class ConfigDiff extends BaseCommand<typeof ConfigDiff> {
   static override summary = 'Compare the settings of two configuration files or running partition servers.'
   static override description =
-    'Compares the values in effect, including defaults; comments and order do not matter. A number is the id of a running server, which is asked for its settings. Requires vearchctl servers; original Vearch servers do not support it. Secrets are compared but not shown. Exit code 12 if there are differences.'
+    'Compares the values in effect, including defaults; comments and the order of keys do not matter. A number is the id of a running server, which is asked for its settings. Requires vearchctl servers; original Vearch servers do not support it. Secrets are compared but not shown. Exit code 12 if there are differences.'
   static override examples = [
     '<%= config.bin %> config diff ps1.toml ps2.toml',
     '<%= config.bin %> config diff 3 4',

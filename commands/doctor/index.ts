@@ -89,13 +89,16 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
   }
 
   async #writeFixes(file: string, snapshot: ClusterSnapshot, findings: readonly Finding[]): Promise<void> {
-    const [{planRepairs}, {writePlan}] = await Promise.all([
+    const [{isRepairable, planRepairs}, {writePlan}] = await Promise.all([
       import('../../src/admin/plan/repair.js'),
       import('../../src/admin/plan/plan-file.js'),
     ])
-    const plan = planRepairs(snapshot, findings, {action: `doctor --fix-plan ${file}`})
+    // A note without a repair would make every such plan partial.
+    const wanted = findings.filter(({code, severity}) => severity !== 'note' || isRepairable(code))
+    const plan = planRepairs(snapshot, wanted, {action: `doctor --fix-plan ${file}`})
     await writePlan(this.env.disk, file, plan)
-    notify(this.words.toApply(shellCommand`vearchctl plan apply ${file}`))
+    const next = this.words.toApply(shellCommand`vearchctl plan apply ${file}`)
+    notify(plan.steps.length > 0 ? next : this.words.noRepairs)
   }
 }
 

@@ -119,6 +119,9 @@ export const configurationChinese = {
   'it begins with the byte-order mark of UTF-16': '它以 UTF-16 的字节顺序标记开头',
   'byte 0x{} at offset {}, line {}': '第 {2} 行，偏移 {1} 处的字节 0x{0}',
   'nothing is traced, because this is not the address of a collector': '不会追踪任何请求，因为这不是收集器的地址',
+  'its user and password are not sent': '其中的用户名和密码不会被发送',
+  'put them into tracer.headers': '请把它们写入 tracer.headers',
+  '{} is no table or key of the configuration': '{0} 不是配置中的表或键',
   'set it to host:port, for example 127.0.0.1:4318': '设为 主机:端口，例如 127.0.0.1:4318',
   '{} is not a valid parameter of sample_type {}': '{0} 不是 sample_type {1} 的有效参数',
   'use a share from 0 to 1, or the traces per second for ratelimiting':

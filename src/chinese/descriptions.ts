@@ -17,8 +17,8 @@ export const descriptionsChinese = {
     '读取备份的每个文件并比较校验和。文件缺失或已更改时退出码为 11，并指出该文件。使用 --full 的备份会修复集群中仍有的文件。',
   'bash: in ~/.bashrc, source <(vearchctl completion bash)\n\nzsh: in ~/.zshrc, source <(vearchctl completion zsh)\n\nfish: vearchctl completion fish > ~/.config/fish/completions/vearchctl.fish\n\npwsh: in $PROFILE, vearchctl completion pwsh | Out-String | Invoke-Expression':
     'bash：在 ~/.bashrc 中加入 source <(vearchctl completion bash)\n\nzsh：在 ~/.zshrc 中加入 source <(vearchctl completion zsh)\n\nfish：执行 vearchctl completion fish > ~/.config/fish/completions/vearchctl.fish\n\npwsh：在 $PROFILE 中加入 vearchctl completion pwsh | Out-String | Invoke-Expression',
-  'Compares the values in effect, including defaults; comments and order do not matter. A number is the id of a running server, which is asked for its settings. Requires vearchctl servers; original Vearch servers do not support it. Secrets are compared but not shown. Exit code 12 if there are differences.':
-    '比较实际生效的值，包括默认值；注释和次序不影响结果。数字表示运行中的服务器编号，会向它查询设置。需要 vearchctl 服务器；原版 Vearch 服务器不支持。密钥会比较但不显示。有差异时退出码为 12。',
+  'Compares the values in effect, including defaults; comments and the order of keys do not matter. A number is the id of a running server, which is asked for its settings. Requires vearchctl servers; original Vearch servers do not support it. Secrets are compared but not shown. Exit code 12 if there are differences.':
+    '比较实际生效的值，包括默认值；注释和键的次序不影响结果。数字表示运行中的服务器编号，会向它查询设置。需要 vearchctl 服务器；原版 Vearch 服务器不支持。密钥会比较但不显示。有差异时退出码为 12。',
   'Exit code 0: no problems, or notes only; 10: warnings; 11: errors, no node can start with this file.':
     '退出码 0：没有问题，或仅有提示；10：有警告；11：有错误，节点无法用此文件启动。',
   'Comments are kept. An invalid value is refused, and the file is not changed. A node reads its file only when it starts, so restart it afterwards.':

@@ -338,6 +338,8 @@ export const findingsChinese = {
     '{directory} 中的{what}：格式为 {found}，本版本最高只能读取格式 {to}',
   '{what} in {directory}: format {found} was found, which this version reads and replaces by {to}':
     '{directory} 中的{what}：格式为 {found}，本版本可以读取，并会改写为格式 {to}',
+  '{directory} has no data of a partition server, so nothing was checked there':
+    '{directory} 中没有分区服务器的数据，因此未作检查',
   'converts {partitions} {partitions|replica|replicas} with {documents} {documents|document|documents} to the new engine, in about {time}; a replica serves again when it is converted. That needs {needed} MB of free disk[, and {free} MB are free]':
     '将把 {partitions} 个副本（共 {documents} 个文档）转换为新引擎的格式，约需 {time}；副本转换完成后即恢复服务。这需要 {needed} MB 可用磁盘空间[，当前可用 {free} MB]',
   'needs {needed} MB of free disk to convert its largest replica to the new engine, and only {free} MB are free; the replica would stay closed':

@@ -10,6 +10,8 @@ export const interfaceChinese = {
   '{} more rows hidden by --limit': '另有 {0} 行被 --limit 隐藏',
   'Dry run, nothing changed.': '试运行，未作任何更改。',
   'Dry run, nothing changed. Planned:': '试运行，未作任何更改。计划的步骤：',
+  'The plan has no steps, because nothing was found that a plan can repair.':
+    '计划中没有步骤，因为没有发现计划能修复的问题。',
   'To apply this plan: {}': '执行此计划：{0}',
   'To continue this plan: {}': '继续此计划：{0}',
   'waiting for {} s: {}': '已等待 {0} 秒：{1}',

@@ -59,6 +59,7 @@ function wordsIn(language: Language, catalogue: Catalogue) {
     moreRows: (count: number) => say`${count} more rows hidden by --limit`,
     /** Before the list of steps. */
     planned: say`Dry run, nothing changed. Planned:`,
+    noRepairs: say`The plan has no steps, because nothing was found that a plan can repair.`,
     toApply: (command: string) => say`To apply this plan: ${command}`,
     waiting: (seconds: number, reason: string) => say`waiting for ${seconds} s: ${reason}`,
     editAgain: say`Someone else changed the record. The editor opens again with both changes.`,

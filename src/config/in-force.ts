@@ -29,6 +29,6 @@ function sectionValues(name: SectionName, path: string, section: object): ValueI
 }
 
 function digestOf(secret: unknown): string {
-  if (secret === null || secret === '') return ''
+  if (secret === null || String(secret) === '') return ''
   return createHash('sha256').update(String(secret)).digest('hex')
 }

@@ -44,6 +44,12 @@ export function textKey(basics: Basics<string>, bounds: {readonly pattern?: RegE
   return key(basics, expects, '', (value) => (typeof value === 'string' && pattern.test(value) ? {value} : null))
 }
 
+/** An address whose user and password nothing uses. They are replaced by `***`, so that no output has them. */
+export function addressKey(basics: Basics<string>): ConfigKey<string> {
+  const hidden = (address: string) => address.replace(/^(\w+:\/\/)?[^/]*@/, '$1***@')
+  return key(basics, 'a string', '', (value) => (typeof value === 'string' ? {value: hidden(value)} : null))
+}
+
 /** A string that no command prints. */
 export function secretKey(basics: Basics<string>): ConfigKey<string> {
   return {...textKey(basics), isSecret: true}

@@ -85,6 +85,8 @@ function* tracing({tracer}: Config): Iterable<Advice> {
     const text = sentence`nothing is traced, because this is not the address of a collector`
     yield warning('tracer.host', text, sentence`set it to host:port, for example 127.0.0.1:4318`)
   }
+  if (host.includes('***@'))
+    yield warning('tracer.host', sentence`its user and password are not sent`, sentence`put them into tracer.headers`)
   if (param < 0 || (isShare && param > 1)) {
     const text = sentence`${param} is not a valid parameter of sample_type ${type}`
     yield warning(

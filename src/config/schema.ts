@@ -5,6 +5,7 @@
  * made from these rows (`npm run docs`). So are the types of `config.ts`.
  */
 import {
+  addressKey,
   choiceKey,
   flagKey,
   integerKey,
@@ -348,7 +349,7 @@ const psRows = {
 }
 
 const tracerRows = {
-  host: textKey({
+  host: addressKey({
     fallback: '',
     note: 'collector that gets traces by OTLP over HTTP: host, host:port or a whole address; if empty, nothing is traced. The port is 4318 if absent, and in place of those of Jaeger’s former agent (5775, 6831, 6832)',
   }),

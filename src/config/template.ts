@@ -25,7 +25,8 @@ function sectionText(name: SectionName, role: RoleName | null): string {
 
 function keyLine(key: string, {fallback, expects, standIn}: ConfigKey<unknown>, isOptional: boolean): string {
   if (fallback !== undefined && fallback !== '') return `# ${key} = ${literal(fallback)}`
-  if (fallback === '' || isOptional) return `# ${key} = ${literal(standIn)}  # ${expects}`
+  // The signkey is required unless passwords are turned off.
+  if ((fallback === '' && key !== 'signkey') || isOptional) return `# ${key} = ${literal(standIn)}  # ${expects}`
   return `${key} = ${literal(standIn)}  # ${expects}`
 }
 

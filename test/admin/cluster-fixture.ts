@@ -353,7 +353,7 @@ export class ClusterFixture {
   }
 }
 
-function routerAnswer(router: string, more: Partial<RouterReport> = {}): Answer<RouterReport> {
+export function routerAnswer(router: string, more: Partial<RouterReport> = {}): Answer<RouterReport> {
   return answered({cluster: keys.cluster, version: '3.5.2', ...more}, {from: 'router', router, question: 'GET /'})
 }
 

@@ -22,7 +22,8 @@ test('the reason and the path of data in quarantine are whole', async () => {
     reason: 'replica change 1 (move_replica) removed the partition from node 2',
     path: '/export/vearch/datas/aside/2-1',
   }
-  expect(await render([line], quarantineView, terminal)).toBe(`NODE   ID   BYTES      DOCS   SINCE                      LOG-WRITES
+  const table = await render([line], quarantineView, terminal)
+  expect(table).toBe(`NODE   ID   BYTES      DOCS   SINCE                      LOG-WRITES
 2      1    10728254   3      2026-12-04T10:00:00.000Z   0
     ${line.reason}
     ${line.path}

@@ -194,6 +194,19 @@ describe('the program', () => {
 })
 
 describe('config show', () => {
+  test('hides the password in the address of the collector, and suggests a key for an unknown one', async () => {
+    const path = join(directory, 'tracer.toml')
+    const text = '[global]\nname = "c"\ndata = ["/d"]\nsignkey = "k"\n[[masters]]\naddress = "10.0.0.1"\n'
+    await writeFile(path, `${text}[tracer]\nhost = "http://u:hunter2@c:4318"\n`)
+    const show = (part: string) => runJson(['config', 'show', part, '--conf', path])
+    const values = async (part: string) => (await show(part)).body.data?.map(({value}) => value)
+    expect(await values('tracer.host')).toEqual(['http://***@c:4318'])
+    expect(await values('tracer.headers')).toEqual([[]])
+    expect(await values('masters.address')).toEqual(['10.0.0.1'])
+    const unknown = await runCli(['config', 'show', 'signkey', '--conf', path])
+    expect([unknown.code, unknown.stderr]).toEqual([3, expect.stringContaining('did you mean global.signkey?')])
+  })
+
   test('gives the origin of every value, and hides secrets', async () => {
     const path = join(directory, 'origin.toml')
     await writeFile(

@@ -46,6 +46,7 @@ test.each<[string, Partial<typeof valid>, string[]]>([
     ['warning 13 router.rpc_timeout'],
   ],
   ['traces for a collector', {ps: '[tracer]\nhost = "10.0.0.9:4318"'}, []],
+  ['traces with a password in the address', {ps: '[tracer]\nhost = "http://u:p@c"'}, ['warning 16 tracer.host']],
   ['traces without a collector', {ps: '[tracer]'}, ['warning null tracer.host']],
   ['traces for no address', {ps: '[tracer]\nhost = "two words"'}, ['warning 16 tracer.host']],
   [

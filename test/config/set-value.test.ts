@@ -102,7 +102,7 @@ describe('the configuration template', () => {
     const filled = text
       .replace(/^name = "".*$/m, 'name = "vearch"')
       .replace(/^data = \[\].*$/m, 'data = ["/data"]')
-      .replace(/^# signkey = .*$/m, 'signkey = "x"')
+      .replace(/^signkey = "".*$/m, 'signkey = "x"')
       .replace(/^name = "".*$/m, 'name = "m1"')
       .replace(/^address = "".*$/m, 'address = "10.0.0.1"')
     const {findings} = loadConfig(filled, 'config.toml')

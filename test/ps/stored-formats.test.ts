@@ -1,8 +1,9 @@
 import {mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {expect, test} from 'vitest'
+import {expect, onTestFinished, test} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
+import {writeSealed} from '../../src/env/files/sealed-file.js'
 import {formatsOnDisk} from '../../src/ps/server/stored-formats.js'
 
 const golden = join(import.meta.dirname, '..', 'golden')
@@ -26,4 +27,15 @@ test('a directory without data has no formats, and other files count as none', a
   } finally {
     await rm(directory, {recursive: true})
   }
+})
+
+test('the empty checkpoint does not count beside a later one, because no conversion rewrites it', async () => {
+  const directory = await mkdtemp(join(tmpdir(), 'formats-'))
+  onTestFinished(() => rm(directory, {recursive: true}))
+  for (const [name, format] of Object.entries({0: 1, 7: 2})) {
+    const checkpoint = join(directory, 'data', '1', 'checkpoints', name)
+    await systemDisk.makeDirectory(checkpoint)
+    await writeSealed(systemDisk, join(checkpoint, 'state.json'), {}, format)
+  }
+  expect((await formatsOnDisk(systemDisk, directory)).files).toEqual({from: 2, to: 2})
 })

@@ -36,8 +36,9 @@ export async function formatsOnDisk(disk: Disk, directory: string): Promise<Foun
 /** The settings of a replica, and the description of each of its checkpoints. */
 async function sealedFiles(disk: Disk, partition: string): Promise<readonly string[]> {
   const checkpoints = join(partition, 'checkpoints')
-  const states = (await disk.list(checkpoints)).map((name) => join(checkpoints, name, 'state.json'))
-  return [join(partition, 'settings.json'), ...states]
+  // The empty checkpoint 0 keeps its format for good.
+  const names = (await disk.list(checkpoints)).filter((name, _, all) => name !== '0' || all.length === 1)
+  return [join(partition, 'settings.json'), ...names.map((name) => join(checkpoints, name, 'state.json'))]
 }
 
 /** Empty if the file does not exist, because a running server removes files. */

@@ -7,7 +7,7 @@ import {chinese} from '../../../src/chinese/catalogue.js'
 import {nodeId} from '../../../src/entity/ids.js'
 import {storedFormats} from '../../../src/ps/server/stored-formats.js'
 import {testConfig} from '../../ps/fixtures.js'
-import {ClusterFixture, statsOf} from '../cluster-fixture.js'
+import {ClusterFixture, routerAnswer, statsOf} from '../cluster-fixture.js'
 
 function processOf(node: number, changes: Partial<ServerProcess> = {}): ServerProcess {
   return {nodes: [nodeId(node)], host: `10.0.0.${node}`, roles: ['ps'], formats: storedFormats, ...changes}
@@ -46,6 +46,19 @@ describe('the check of an upgrade', () => {
     const {word, texts} = check(new ClusterFixture(), {version: '0.0.1'})
     expect(word).toBe('BLOCKED')
     expect(texts.join('\n')).toContain('which is newer than this program (0.0.1)')
+  })
+
+  it('says that there is no way back while a router of 0.3 runs beside servers that have converted their data', () => {
+    const snapshot = new ClusterFixture().snapshot()
+    const old = new Map([['10.0.0.9:9001', routerAnswer('10.0.0.9:9001', {version: '0.3.0'})]])
+    expect(check(new ClusterFixture(), {snapshot: {...snapshot, routers: old}}).canReturn).toBe(false)
+  })
+
+  it('says that a directory without data was not checked', () => {
+    const directories = [{directory: '/var/log', found: {log: null, files: null}}]
+    expect(check(new ClusterFixture(), {directories}).texts).toEqual([
+      'note: /var/log has no data of a partition server, so nothing was checked there',
+    ])
   })
 
   it('tells when there is no way back, and when it closes later', () => {

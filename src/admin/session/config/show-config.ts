@@ -1,6 +1,10 @@
 import {lintConfig} from '../../../config/lint.js'
 import {type ConfigFinding, requireConfig} from '../../../config/loaded.js'
+import {nearestName} from '../../../config/nearest.js'
+import {schema} from '../../../config/schema.js'
+import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
+import {CodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
 import {readConfig} from './read-config.js'
 
@@ -13,16 +17,23 @@ export interface ConfigRow {
   readonly why: string | null
 }
 
-/** The effective values, optionally of one table or key. Errors: CONFIG_ERROR with all faults of the file. */
+/** The effective values, optionally of one table or key. Errors: CONFIG_ERROR with all faults of the file; NOT_FOUND. */
 export async function showConfig(env: Env, path: string | null, part: string | null): Promise<Listing<ConfigRow>> {
   const loaded = await readConfig(env, path)
   requireConfig(loaded)
+  const isAsked = (key: string) => part === null || [key, unnumbered(key)].some((name) => isBelow(name, part))
+  const known = Object.entries(schema).flatMap(([table, keys]) => Object.keys(keys).map((key) => `${table}.${key}`))
+  if (part !== null && !known.some((key) => isBelow(key, unnumbered(part)))) {
+    const nearest = known.find((key) => key.endsWith(`.${part}`)) ?? nearestName(part, known)
+    const hint = nearest === null ? 'vearchctl config show' : sentence`did you mean ${nearest}?`
+    throw new CodedError('NOT_FOUND', sentence`${part} is no table or key of the configuration`, {hint})
+  }
   const rows = loaded.values
-    .filter(({key}) => part === null || key === part || key.startsWith(`${part}.`) || key.startsWith(`${part}[`))
+    .filter(({key}) => isAsked(key))
     .map(
       ({key, value, origin, isSecret}): ConfigRow => ({
         key,
-        value: isSecret && value !== '' ? '***' : value,
+        value: isSecret && String(value) !== '' ? '***' : value,
         origin: origin.from === 'file' && path === null ? 'embedded' : origin.from,
         line: origin.from === 'file' && path !== null ? origin.line : null,
         why: origin.from === 'file' ? null : origin.why,
@@ -30,6 +41,9 @@ export async function showConfig(env: Env, path: string | null, part: string | n
     )
   return {rows, source: loaded.path, warnings: []}
 }
+
+const unnumbered = (key: string) => key.replace(/\[\d+\]/, '')
+const isBelow = (key: string, part: string) => `${key}.`.startsWith(`${part}.`)
 
 /** All findings on a file: first errors, then warnings, then notes. */
 export async function checkConfig(env: Env, path: string | null): Promise<Listing<ConfigFinding>> {

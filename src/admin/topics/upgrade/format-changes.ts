@@ -15,6 +15,7 @@ const say = texts({
   'upgrade.newerEntries': 'the raft log may have entries that this version does not know',
   'upgrade.diskNewer': '{what} in {directory}: format {found} was found, this version reads formats up to {to}',
   'upgrade.diskOlder': '{what} in {directory}: format {found} was found, which this version reads and replaces by {to}',
+  'upgrade.diskEmpty': '{directory} has no data of a partition server, so nothing was checked there',
 })
 
 /** The names of the formats, as people read them. */
@@ -71,6 +72,8 @@ export function formatFindings(
 
 function diskFindings({directory, found: formats}: DirectoryFormats, kind: 'log' | 'files', own: StoredFormats) {
   const [what, range, to] = [names[kind], formats[kind], own[kind]]
+  if (kind === 'log' && range === null && formats.files === null)
+    return found('note', say('upgrade.diskEmpty', {directory}), 'vearchctl config show global.data')
   if (range === null) return []
   if (range.to > to)
     return found('critical', say('upgrade.diskNewer', {what, directory, found: range.to, to}), 'vearchctl --version')

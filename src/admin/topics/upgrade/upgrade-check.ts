@@ -107,12 +107,14 @@ export function upgradeCheck(facts: UpgradeFacts): UpgradeCheck {
     ...findingsOf(vc129, snapshot),
     ...changedKeys(snapshot, processes),
   ].sort(bySeverity)
+  // A master or router of such a version may still run when every server has converted its data.
+  const hasZvecVersion = nodes.some((node) => isNewer('0.4.0', node.version))
   return {
     word: wordOf(health, findings),
     version,
     running: byVersion(nodes),
     formats: changes,
-    canReturn: changes.length === 0 ? null : changes.every(({effect}) => effect !== 'migrated'),
+    canReturn: changes.length === 0 ? null : !hasZvecVersion && changes.every(({effect}) => effect !== 'migrated'),
     conversions,
     findings,
     steps: findings.some(({code}) => code === 'foreign') ? [] : upgradeSteps(snapshot, version, conversions),
