@@ -50,8 +50,12 @@ export async function searchGroups(
   const depth = Math.min(textHitsMax, Math.max(depthMin, 2 * limit * size))
   const where = (isFull: boolean) =>
     [...groups].flatMap(([value, {length}]) => ((length === size) === isFull ? [value] : []))
+  // In JSON, the conditions also pass documents that have no scalar, or another one first.
+  const useless: string[] = []
   for (let isWorthMore = true; isWorthMore && where(true).length < limit; ) {
-    const hits = await find(groups.size < limit ? noneOf(place, where(true)) : oneOf(place, where(false)), depth)
+    const open = groups.size < limit ? noneOf(place, where(true)) : oneOf(place, where(false))
+    const others: Condition = {field: '_id', operator: 'NOT IN', value: [...useless]}
+    const hits = await find(useless.length === 0 ? open : {operator: 'AND', conditions: [open, others]}, depth)
     let taken = 0
     for (const hit of hits) {
       const [value] = scalarsOf(hit.document.fields[place.field] ?? null, place.path)
@@ -60,7 +64,8 @@ export async function searchGroups(
       groups.set(value, group)
       if (group.length < size && !group.some(({document}) => document.id === hit.document.id)) taken += group.push(hit)
     }
-    isWorthMore = hits.length === depth && taken > 0
+    if (taken === 0) useless.push(...hits.map(({document}) => document.id))
+    isWorthMore = hits.length === depth
   }
   return [...groups]
 }

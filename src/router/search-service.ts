@@ -187,7 +187,10 @@ export class SearchService {
 
   /** The search for only what it takes to choose the page, whose documents are read afterwards. */
   #paged(search: Search): Search & {readonly page: PageDocuments} {
-    const {request, space, filter, projection, context, grouping, diversity, isLarge} = search
+    const {request, space, projection, context, grouping, diversity, isLarge} = search
+    // In a hybrid search, another list may have found a document.
+    const condition = search.lists === null ? search.texts[0]?.condition : null
+    const filter = condition ? both(search.filter, condition) : search.filter
     const loadBalance = readLoadBalance(request.loadBalance)
     const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context, isLarge})
     const needed = {
@@ -350,7 +353,8 @@ function candidatesSize(search: Search): AnswerSize {
 
 /**
  * If the filter selects no document in any partition, the outer list is empty. If there are no hits for another reason,
- * each query has an empty list. Clients rely on both shapes. Bounds on the score are the only such reason.
+ * each query has an empty list. Clients rely on both shapes. Bounds on the score are such a reason. An empty
+ * intersection of several fields cannot be told from an empty selection.
  */
 function selectedNothing({filter, query}: Search, lists: readonly (readonly HitList[])[]): boolean {
   const isBounded = query.vectors.some(({minScore, maxScore}) => minScore !== undefined || maxScore !== undefined)

@@ -239,6 +239,57 @@ test.each([
   await expect(post(verb, body)).rejects.toThrow(message)
 })
 
+describe('values at the edges', () => {
+  const postEdges = (verb: string, body: object) => post(verb, {space_name: 'edges', ...body})
+  const near = [{field: 'a', feature: [1, 0]}]
+  const ids = (documents: readonly {_id: string}[]) => documents.map(({_id}) => _id)
+  const crowd = Array.from({length: 250}, (_, at) => `d${100 + at}`)
+
+  beforeAll(async () => {
+    await database.client.createSpace('db', {
+      name: 'edges',
+      partition_num: 2,
+      fields: [
+        {name: 'text', type: 'string', index: {type: 'FTS', params: {analyzer: 'standard'}}},
+        {name: 'nanos', type: 'double', index: {type: 'INVERTED'}},
+        {name: 'meta', type: 'json', index: {type: 'INVERTED'}},
+        {name: 'a', type: 'vector', dimension: 2, index: cosine},
+      ],
+    })
+    const nanos = 1.7e18 + 256
+    await database.client
+      .space('db', 'edges')
+      .upsert([
+        ...crowd.map((_id, at) => ({_id, nanos, meta: {g: at % 2 === 0 ? [] : {x: 1}}, a: [1, 0]})),
+        {_id: 'x', nanos, text: '中华人民共和国成立了', meta: {g: 'B'}, a: [1, 1]},
+        {_id: 'y', nanos, text: 'see www.example.com', meta: {g: 'C'}, a: [0, 1]},
+      ])
+  })
+
+  test.each(['asc', 'desc'])('a cursor in %s order passes each double above 2^53 once', async (order) => {
+    const seen: string[] = []
+    for (let page = 0, cursor: string | undefined; page < 3; page++) {
+      const answer = await postEdges('query', {sort: [{nanos: order}], limit: 100, cursor})
+      seen.push(...ids(answer.documents))
+      cursor = answer.cursor ?? undefined
+    }
+    expect(seen).toEqual([...crowd, 'x', 'y'])
+  })
+
+  test('documents without a scalar at the path hide no group', async () => {
+    const {documents} = await postEdges('search', {vectors: near, group_by: {field: 'meta.g'}, limit: 2})
+    expect(ids(documents[0])).toEqual(['x', 'y'])
+  })
+
+  test.each([
+    ['人民共和国', 'x'],
+    ['example.com', 'y'],
+  ])('the index finds the phrase %s inside a longer word', async (text, id) => {
+    const {documents} = await postEdges('search', {texts: [{field: 'text', text, match: 'phrase'}]})
+    expect(ids(documents[0])).toEqual([id])
+  })
+})
+
 test('the schema is changed through the client, which says what cannot be', async () => {
   const {schema} = notes
   await expect(schema.addFields([{name: 'text', type: 'string'}])).rejects.toThrow('can not be duplicate')

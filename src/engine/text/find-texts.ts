@@ -24,6 +24,7 @@ import type {TailTexts} from './tail-texts.js'
 import type {TextIndex} from './text-index.js'
 import {sumStatistics, type TextMatch, type TextStatistics} from './text-score.js'
 import {textScratchOf} from './text-scratch.js'
+import {neededWords} from './word-tests.js'
 
 const hitsBetweenPauses = 128
 
@@ -112,18 +113,18 @@ function searchedWords(text: string, analyser: AnalyserName = 'basic'): readonly
   return words
 }
 
-/** Returns the rows that have any of the words, or all of them. An index does not know their order. */
+/** Returns the rows that have the words that the condition needs. An index does not know their order. */
 export async function rowsWithWords(
   part: TextPart,
   {operator, value, analyser}: WordCondition,
   pause: TaskPause,
 ): Promise<Bitmap> {
-  const words = searchedWords(value, analyser)
+  const {words, needsAll} = neededWords(operator, searchedWords(value, analyser))
   const {postings} = await part.index.lookUp(words, part, pause)
   const block = new PostingBlock()
   let found = emptyBitmap(part.rows)
   for (const word of words.keys()) {
-    const rows = operator === 'HAS ANY WORD' || word === 0 ? found : emptyBitmap(part.rows)
+    const rows = needsAll && word > 0 ? emptyBitmap(part.rows) : found
     const list = postings(word)
     for (let at = 0; list !== null && at < list.lastRows.length; at++) {
       list.read(at, block)

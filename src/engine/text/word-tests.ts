@@ -4,16 +4,28 @@ import type {AnalyserName} from '../../entity/field.js'
 import {analyserNamed} from './analysers.js'
 import {unspacedScripts} from './text-words.js'
 
-/** A query without words matches nothing. A phrase has all its words, and has them in a row. */
+const connector = /[-_.+#]/
+/** Words whose cut depends on their neighbours: Chinese ones, single characters of other scripts without spaces, and identifiers. */
+const dependsOnContext = new RegExp(String.raw`\p{sc=Han}|^[${unspacedScripts}]$|${connector.source}`, 'u')
+
+/** Of the words of a query, those that a matching text must have: all of them, or any. */
+export function neededWords(operator: WordCondition['operator'], words: readonly string[]) {
+  const fixed = operator === 'HAS PHRASE' ? words.filter((word) => !dependsOnContext.test(word)) : words
+  return fixed.length === 0 ? {words, needsAll: false} : {words: fixed, needsAll: operator !== 'HAS ANY WORD'}
+}
+
+/** A query without words matches nothing. A phrase has its words in a row, and its identifiers may be parts of longer ones. */
 export function wordsTest({operator, value, analyser: name}: WordCondition): (text: string) => boolean {
   const analyser = analyserNamed(name)
-  const wanted = analyser.words(value)
+  const {words: wanted, needsAll} = neededWords(operator, analyser.words(value))
+  const identifiers = analyser.words(value).filter((word) => connector.test(word))
   const inRow = (text: string) => ` ${analyser.sequence(text).join(' ')} `
   const phrase = inRow(value)
   return (text) => {
     const words = new Set(analyser.words(text))
-    if (operator === 'HAS ANY WORD' || wanted.length === 0) return wanted.some((word) => words.has(word))
-    return wanted.every((word) => words.has(word)) && (operator === 'HAS ALL WORDS' || inRow(text).includes(phrase))
+    if (!wanted[needsAll ? 'every' : 'some']((word) => words.has(word))) return false
+    if (operator !== 'HAS PHRASE') return true
+    return inRow(text).includes(phrase) && identifiers.every((part) => [...words].some((word) => word.includes(part)))
   }
 }
 
@@ -36,7 +48,7 @@ export function placeFinder(query: string, name: AnalyserName): (text: string) =
       const mark = (part: string, at: number) => places.push([index + at, index + at + part.length])
       for (const word of new Set(wantedIn(run))) {
         // Identifiers, and words without spaces, are found as they are written.
-        if (hasNoSpaces === undefined && !/[-_.+#]/.test(word)) continue
+        if (hasNoSpaces === undefined && !connector.test(word)) continue
         const lower = run.toLowerCase()
         if (!lower.includes(word) || lower.length !== run.length) mark(run, 0)
         else for (let at = lower.indexOf(word); at >= 0; at = lower.indexOf(word, at + 1)) mark(word, at)

@@ -192,7 +192,10 @@ export class PartitionReads {
     const found = await find(projection)
     const documents = found.map(documentOf)
     this.#count(new AnswerSize(bytesMax), projection, documents)
-    return {documents, values: stringifyJson(found.map(({values}) => values))}
+    // JSON would print a double above 2^53 as another integer, and a cursor with that would miss its place.
+    const exact = (value: unknown) =>
+      Number.isInteger(value) && !Number.isSafeInteger(value) ? BigInt(value as number) : value
+    return {documents, values: stringifyJson(found.map(({values}) => values.map(exact)))}
   }
 
   /**

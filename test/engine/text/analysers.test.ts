@@ -51,6 +51,18 @@ test.each([
   expect(analyserNamed('english').words(text)).toContain(word)
 })
 
+test.each<[string, string, boolean]>([
+  ['猫が好きです', '猫が好き', true],
+  ['東京に行きました', '東京に行き', true],
+  ['中华人民共和国成立了', '人民共和国', true],
+  ['visit www.example.com today', 'example.com', true],
+  ['call get_user_name', 'get_user', true],
+  ['an example, com', 'example.com', false],
+  ['a C# developer', 'C++ developer', false],
+])('whether %s has the phrase %s: %s', (text, phrase, isFound) => {
+  expect(has('standard', text, phrase, 'HAS PHRASE')).toBe(isFound)
+})
+
 test('a phrase has its words in a row', () => {
   const phrases = ['42 code', 'code 42', '大学 的', '的 大学', '']
   expect(phrases.map((phrase) => has('standard', 'ERR-42 code 清华大学的书', phrase, 'HAS PHRASE'))).toEqual([
