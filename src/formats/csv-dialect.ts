@@ -6,6 +6,7 @@
 import papa from 'papaparse'
 import {tally} from '../entity/maps.js'
 import {unguarded} from './formula-guard.js'
+import type {ReadingOptions} from './row-source.js'
 import {filled, type TableHeader, tableHeader} from './table-header.js'
 
 export interface CsvDialect extends TableHeader {
@@ -17,12 +18,7 @@ export interface CsvDialect extends TableHeader {
   readonly hasFormulaGuard: boolean
 }
 
-export interface DialectWishes {
-  readonly path: string
-  readonly delimiter: string | null
-  readonly names: readonly string[] | null
-  readonly hasFormulaGuard: boolean
-}
+export type DialectWishes = Pick<ReadingOptions, 'delimiter' | 'names' | 'hasFormulaGuard'> & {readonly path: string}
 
 /** In this order of preference. */
 const delimiters = [',', ';', '\t', '|'] as const

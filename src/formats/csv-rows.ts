@@ -13,8 +13,9 @@ import {
   withLineFeeds,
   withoutPadding,
 } from './csv-dialect.js'
+import {lineFeedsIn} from './file-text.js'
 import {unguarded} from './formula-guard.js'
-import type {Row} from './row-source.js'
+import type {Row, RowSource} from './row-source.js'
 import {withoutTotal} from './table-header.js'
 
 /** No row is longer. Beyond that, a quote was opened and never closed. */
@@ -27,11 +28,7 @@ interface Parsed {
   readonly meta: {readonly cursor: number}
 }
 
-export interface CsvRows {
-  readonly usesSemicolons: boolean
-  readonly columns: readonly string[]
-  readonly pieces: AsyncIterable<readonly Row[]>
-}
+type CsvRows = Pick<RowSource, 'usesSemicolons' | 'columns' | 'pieces'>
 
 /** Errors: USAGE if the beginning has no rows. */
 export async function csvRows(text: AsyncGenerator<string>, wishes: DialectWishes): Promise<CsvRows> {
@@ -123,7 +120,7 @@ class PieceReader {
   #add(rows: Row[], data: Parsed['data']): void {
     for (const cells of data) {
       const place = this.#line
-      this.#line += 1 + linesWithin(cells)
+      this.#line += cells.reduce((lines, cell) => lines + lineFeedsIn(cell), 1)
       const isAbove = this.#rows++ < this.dialect.rowsAbove
       if (!isAbove && !isEmpty(cells)) rows.push(this.#row(place, cells))
     }
@@ -148,12 +145,4 @@ function widthFault(cells: readonly string[], width: number): Text | null {
 
 function isEmpty(cells: readonly string[]): boolean {
   return cells.every((cell) => cell === emptyText || cell.trim() === '')
-}
-
-function linesWithin(cells: readonly string[]): number {
-  let lines = 0
-  for (const cell of cells) {
-    for (let at = cell.indexOf('\n'); at >= 0; at = cell.indexOf('\n', at + 1)) lines++
-  }
-  return lines
 }

@@ -35,8 +35,10 @@ export async function openBytes(
     const packed = await withHead(raw)
     const isPacked = packed.head[0] === 0x1f && packed.head[1] === 0x8b
     const {head, chunks} = isPacked ? await withHead(unpacked(packed.chunks, path)) : packed
-    const other = foreignFormat(head)
-    if (other !== null) throw new CodedError('USAGE', sentence`${path} is ${other.what}`, {hint: other.hint})
+    for (const [start, what, hint] of foreign) {
+      if (head.toString('hex', 0, 4).startsWith(start))
+        throw new CodedError('USAGE', sentence`${path} is ${what}`, {hint})
+    }
     return {path, head, isPacked, chunks, bytes, close}
   } catch (thrown) {
     await close()
@@ -145,9 +147,3 @@ const foreign: readonly (readonly [start: string, what: Text, hint: Text])[] = [
   ['425a68', sentence`packed with bzip2`, sentence`unpack it in a pipe: bzip2 -dc FILE | vearchctl documents import -`],
   ['fd377a58', sentence`packed with xz`, sentence`unpack it in a pipe: xz -dc FILE | vearchctl documents import -`],
 ]
-
-function foreignFormat(head: Buffer): {what: Text; hint: Text} | null {
-  const start = head.toString('hex', 0, 4)
-  const [, what, hint] = foreign.find(([each]) => start.startsWith(each)) ?? []
-  return what === undefined || hint === undefined ? null : {what, hint}
-}

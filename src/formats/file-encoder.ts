@@ -29,7 +29,7 @@ export async function fileEncoder(
 ): Promise<FileEncoder> {
   const format = named ?? formatNamed(path) ?? 'jsonl'
   const encoder = await encoderOf(format, columns, state, guardsFormulas)
-  return path.endsWith('.gz') ? new PackedEncoder(encoder) : encoder
+  return path.endsWith('.gz') ? packedEncoder(encoder) : encoder
 }
 
 async function encoderOf(
@@ -113,28 +113,16 @@ class TextEncoding implements FileEncoder {
 }
 
 /** Each part is a gzip member of its own, so that a file can be continued. */
-class PackedEncoder implements FileEncoder {
-  constructor(private readonly inner: FileEncoder) {}
-
-  get state(): Buffer | null {
-    return this.inner.state
+function packedEncoder(inner: FileEncoder): FileEncoder {
+  const packed = (bytes: Uint8Array) => (bytes.length === 0 ? bytes : gzipSync(bytes))
+  return {
+    get state() {
+      return inner.state
+    },
+    begin: () => inner.begin().then(packed),
+    add: (documents) => inner.add(documents).then(packed),
+    end: () => inner.end().then(packed),
   }
-
-  async begin(): Promise<Uint8Array> {
-    return packed(await this.inner.begin())
-  }
-
-  async add(documents: readonly EncodedDocument[]): Promise<Uint8Array> {
-    return packed(await this.inner.add(documents))
-  }
-
-  async end(): Promise<Uint8Array> {
-    return packed(await this.inner.end())
-  }
-}
-
-function packed(bytes: Uint8Array): Uint8Array {
-  return bytes.length === 0 ? bytes : gzipSync(bytes)
 }
 
 /**

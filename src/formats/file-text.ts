@@ -3,9 +3,9 @@
  *
  * UTF-8 and UTF-16 are recognised. Any other encoding has to be named: a wrong guess would store another text without an error.
  */
-import {Buffer} from 'node:buffer'
+import {Buffer, isUtf8} from 'node:buffer'
 import {sentence, type Text} from '../entity/sentence.js'
-import {decodeUtf8, type EncodingError} from '../entity/text.js'
+import type {EncodingError} from '../entity/text.js'
 import {decodeFileText, likelyEncoding, utf16Of} from '../entity/text-encoding.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {FileBytes} from './file-bytes.js'
@@ -26,7 +26,7 @@ export async function* textOfFile(file: FileBytes, encoding: string | null): Asy
       throw notInEncoding(file.path, {label, lines, chunk, cause})
     }
     yield text
-    lines += linesIn(chunk)
+    lines += lineFeedsIn(chunk)
   }
   try {
     const rest = decoder.decode()
@@ -50,7 +50,7 @@ function newDecoder(label: string) {
 /** Some short texts in GBK are valid UTF-8 with other letters, so whole lines of the beginning are looked at. */
 function checkHead({path, head}: FileBytes): void {
   const end = head.lastIndexOf(0x0a)
-  if (end <= 0 || foreignBytes(head) > foreignBytesMax) return
+  if (end <= 0 || head.filter((byte) => byte >= 0x80).length > foreignBytesMax) return
   const lines = head.subarray(0, end)
   // A cell may have a NUL character. In UTF-16, every second byte is one.
   const isWide = /(?:\0[^\0]){4}/.test(lines.toString('latin1'))
@@ -66,12 +66,6 @@ function checkHead({path, head}: FileBytes): void {
 
 /** In a longer text, some character in GBK is not valid UTF-8. */
 const foreignBytesMax = 500
-
-function foreignBytes(bytes: Buffer): number {
-  let count = 0
-  for (const byte of bytes) if (byte >= 0x80) count++
-  return count
-}
 
 function notInEncoding(
   path: string,
@@ -98,18 +92,13 @@ function lineOfFault(chunk: Buffer): number {
   let from = 0
   for (let line = 0; ; line++) {
     const end = chunk.indexOf(0x0a, from)
-    if (end < 0) return line
-    try {
-      decodeUtf8(chunk.subarray(from, end))
-    } catch {
-      return line
-    }
+    if (end < 0 || !isUtf8(chunk.subarray(from, end))) return line
     from = end + 1
   }
 }
 
-function linesIn(chunk: Buffer): number {
-  let lines = 0
-  for (let at = chunk.indexOf(0x0a); at >= 0; at = chunk.indexOf(0x0a, at + 1)) lines++
-  return lines
+export function lineFeedsIn(text: string | Buffer): number {
+  let count = 0
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++
+  return count
 }

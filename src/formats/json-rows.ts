@@ -4,6 +4,7 @@
  */
 
 import {isObject, parseJson, stringifyJson} from '../entity/json.js'
+import {getOrMake} from '../entity/maps.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {Decimal} from './decimal.js'
@@ -176,9 +177,6 @@ class ObjectReader {
   }
 
   #position(name: string): number {
-    const known = this.#positions.get(name)
-    if (known !== undefined) return known
-    this.#positions.set(name, this.columns.length)
-    return this.columns.push(name) - 1
+    return getOrMake(this.#positions, name, () => this.columns.push(name) - 1)
   }
 }

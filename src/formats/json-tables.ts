@@ -114,13 +114,9 @@ function byLabels(table: Readonly<Record<string, JsonObject>>, path: string): Js
     )
   }
   if (!hasColumnsOutside) return withIndex(parts, outer)
-  return withIndex(
-    byColumns(
-      Object.entries(table).map(([name, part]) => [name, inner.map((key) => ownField(part, key))]),
-      path,
-    ),
-    inner,
-  )
+  const rowOf = (key: string) =>
+    Object.fromEntries(Object.entries(table).map(([name, part]) => [name, ownField(part, key)]))
+  return withIndex(inner.map(rowOf), inner)
 }
 
 function withIndex(rows: JsonObject[], labels: readonly unknown[]): JsonObject[] {

@@ -4,9 +4,8 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {jsonOrNull} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
-import type {Disk, DiskFile} from '../env/disk.js'
+import type {DiskFile} from '../env/disk.js'
 import type {Env} from '../env/env.js'
-import type {Random} from '../env/random.js'
 import {CodedError} from '../errors/coded-error.js'
 import {csvRows} from './csv-rows.js'
 import {closer, type FileBytes, openBytes, openForReading} from './file-bytes.js'
@@ -156,7 +155,7 @@ function isWide(head: Buffer): boolean {
 
 /** Writes the bytes to a temporary file, for a format that is not read from beginning to end. It is gone when `open` has opened it. */
 async function spooled<T>(
-  {disk, random}: {readonly disk: Disk; readonly random: Random},
+  {disk, random}: OutsideWorld,
   {chunks}: FileBytes,
   open: (path: string) => Promise<T>,
 ): Promise<T> {

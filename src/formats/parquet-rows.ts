@@ -38,22 +38,16 @@ export async function parquetRows(disk: Disk, path: string, bytes: RowSource['by
     const buffer = bufferOf(file, await file.size())
     if (new TextDecoder().decode(await buffer.slice(Math.max(0, buffer.byteLength - 4))) === 'PARE')
       throw encrypted(path)
-    const metadata = await parquetMetadataAsync(buffer, {geoparquet: false}).catch((cause: unknown) => {
-      throw damaged(path, cause)
-    })
+    const metadata = await parquetMetadataAsync(buffer, {geoparquet: false}).catch(damaged(path))
     if (metadata.row_groups[0]?.columns.some((column) => column.crypto_metadata)) throw encrypted(path)
     const columns = parquetSchema(metadata).children.map(({element}) => element.name)
     const range = rangeIndexOf(metadata)
     const index = range === null || columns.includes(range.name) ? null : range
     const rest = pieces({path, buffer, metadata, columns, index, bytes})
     const {value: first = []} = await rest.next()
+    const labelsAt = (at: number) => first.map(({cells}) => cells[at])
     const names = (index === null ? columns : [...columns, index.name]).map((name, at) =>
-      name === unnamedIndex
-        ? indexName(
-            columns,
-            first.map(({cells}) => cells[at]),
-          )
-        : name,
+      name === unnamedIndex ? indexName(columns, labelsAt(at)) : name,
     )
     const all = async function* () {
       yield first.splice(0)
@@ -91,9 +85,7 @@ async function* pieces({
     const groupEnd = groupStart + Number(group.num_rows)
     const hasPageIndex = group.columns.every((column) => column.offset_index_offset !== undefined)
     if (!hasPageIndex && group.total_byte_size > groupBytesMax) throw tooLarge(path, group.total_byte_size)
-    const column = await damagedColumn(buffer, group).catch((cause: unknown) => {
-      throw damaged(path, cause)
-    })
+    const column = await damagedColumn(buffer, group).catch(damaged(path))
     if (column !== null) {
       throw new CodedError(
         'USAGE',
@@ -107,9 +99,7 @@ async function* pieces({
       let found: readonly (readonly unknown[])[] = []
       const range = {rowStart, rowEnd, useOffsetIndex: hasPageIndex}
       const read = {file: buffer, metadata, compressors, parsers, columns: [...columns], ...range}
-      await parquetRead({...read, onComplete: (rows) => (found = rows)}).catch((cause: unknown) => {
-        throw damaged(path, cause)
-      })
+      await parquetRead({...read, onComplete: (rows) => (found = rows)}).catch(damaged(path))
       bytes.read = Math.round(((bytes.total ?? 0) * rowEnd) / rowsOfFile)
       yield found.map((read, at): Row => {
         const row = cellsOf(read)
@@ -172,12 +162,15 @@ function encrypted(path: string): CodedError {
   return new CodedError('USAGE', sentence`${path} is encrypted`, {hint: sentence`write it again without encryption`})
 }
 
-function damaged(path: string, cause: unknown): CodedError {
-  if (cause instanceof CodedError) return cause
-  return new CodedError('USAGE', sentence`${path} cannot be read as Parquet: ${(cause as Error).message}`, {
-    cause,
-    hint: sentence`copy or write the file again`,
-  })
+/** For `catch`: throws an error of the library as USAGE. */
+function damaged(path: string): (cause: unknown) => never {
+  return (cause) => {
+    if (cause instanceof CodedError) throw cause
+    throw new CodedError('USAGE', sentence`${path} cannot be read as Parquet: ${(cause as Error).message}`, {
+      cause,
+      hint: sentence`copy or write the file again`,
+    })
+  }
 }
 
 /** pandas stores an index of evenly spaced integers, such as the ids 101, 102, 103, as a note in a Parquet file, not as a column. */
