@@ -44,10 +44,8 @@ export function cellReader(
   isTable = true,
 ): CellReader {
   if (field.type === FieldType.json) return (cell) => jsonIn(cell, isTable)
-  const read =
-    field.type === FieldType.vector
-      ? vectorReader(field.dimension, writeVector)
-      : typedReader(field, conventions, isTable)
+  const readVector: CellReader = (cell) => writeVector(numbersIn(cell), field.dimension)
+  const read = field.type === FieldType.vector ? readVector : typedReader(field, conventions, isTable)
   return (cell) => {
     const isGap = field.type === FieldType.vector && (Number.isNaN(cell) || standsForNothing(cell))
     if (cell === null || isGap) return field.isNullable === true ? 'null' : null
@@ -183,10 +181,6 @@ function checked(text: string, type: FieldType, read: () => string): string {
     if (isInteger && whole !== null && BigInt.asIntN(64, whole) === whole) throw new NarrowField(thrown.message, 'long')
     throw new CellFault(thrown.message)
   }
-}
-
-export function vectorReader(dimension: number, write: VectorWriter): CellReader {
-  return (cell) => write(numbersIn(cell), dimension)
 }
 
 /** A vector as JSON, as NumPy, pandas or PostgreSQL print it, or as an array of numbers. */

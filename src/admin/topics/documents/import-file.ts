@@ -66,7 +66,7 @@ export interface FileImport {
  * Errors: USAGE, NOT_FOUND, GUARD_FAILED; SERVICE_UNAVAILABLE and CANCELED, after which the import can be resumed.
  */
 export async function importFile(session: Session, job: FileImport): Promise<ImportedFile> {
-  const {env, signal, connections} = session
+  const {env, signal} = session
   const {file, schema, options, watcher, routers, isFirst} = job
   const {db, space} = schema
   const {path, isFile} = file
@@ -84,9 +84,8 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   const window = new UpsertWindow()
   // Each request in flight listens to it.
   setMaxListeners(listenersMax, signal)
-  const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
   const onWait = (reason: string) => watcher.onWait(reason)
-  const calls = new UpsertCalls({db, space, routers, user, password, tls, window, signal, clock: env.clock, onWait})
+  const calls = await UpsertCalls.open(session, {db, space, routers, window, onWait})
   const vectors = options.vectors === null ? null : await VectorFeed.open(env, options.vectors.path)
   // The ids of documents without one must be the same after kill -9.
   await ledger.save()

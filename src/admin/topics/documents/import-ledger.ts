@@ -12,7 +12,7 @@ import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Disk, DiskFile} from '../../../env/disk.js'
 import type {Env} from '../../../env/env.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, refused} from '../../../errors/coded-error.js'
 import {openBytes} from '../../../formats/file-bytes.js'
 import type {RowFault} from './document-builder.js'
 import type {ImportOptions} from './import-options.js'
@@ -154,14 +154,12 @@ export async function startingState(
   if (earlier !== null) {
     if ((resume || earlier.rows === 0) && earlier.content === (await contentOf(disk, path))) return earlier
     if (resume) {
-      throw new CodedError('GUARD_FAILED', sentence`${path} has changed since its import was interrupted`, {
-        hint: sentence`import it from the beginning with --force=unfinished`,
-      })
+      const detail = sentence`${path} has changed since its import was interrupted`
+      throw refused(detail, sentence`import it from the beginning with --force=unfinished`)
     }
     if (!startsAgain) {
-      throw new CodedError('GUARD_FAILED', sentence`an import of ${path} was interrupted after ${earlier.rows} rows`, {
-        hint: sentence`continue it with --resume, or begin again with --force=unfinished`,
-      })
+      const detail = sentence`an import of ${path} was interrupted after ${earlier.rows} rows`
+      throw refused(detail, sentence`continue it with --resume, or begin again with --force=unfinished`)
     }
   } else if (!mayBegin) {
     throw new CodedError('NOT_FOUND', sentence`no import of ${path} into this space was interrupted`, {

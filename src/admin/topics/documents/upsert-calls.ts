@@ -14,6 +14,7 @@ import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js
 import {type HttpReply, httpCall} from '../../session/http-call.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import {envelopeIn, type MasterCallsOptions, refusedAccount} from '../../session/master-calls.js'
+import type {Session} from '../../session/session.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {BuiltDocument} from './document-builder.js'
 import type {UpsertWindow} from './upsert-window.js'
@@ -59,6 +60,15 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     this.#headers = {authorization: basicAuth(user, password), 'content-type': 'application/json'}
     this.#head = `{"db_name":${JSON.stringify(db)},"space_name":${JSON.stringify(space)},"documents":[`
     this.#takenAtMs = clock.nowMs()
+  }
+
+  /** With the account, the certificates, the signal and the clock of the session. */
+  static async open<D extends SentDocument = BuiltDocument>(
+    {connections, signal, env: {clock}}: Session,
+    options: Pick<UpsertCallsOptions, 'db' | 'space' | 'routers' | 'window' | 'onWait'>,
+  ): Promise<UpsertCalls<D>> {
+    const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
+    return new UpsertCalls({...options, user, password, tls, signal, clock})
   }
 
   /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND, CANCELED. */

@@ -121,10 +121,8 @@ export function createRole(
   privileges: Readonly<Record<string, string>>,
   settings: RoleSettings = {},
 ): MasterRequest {
-  const [body, after] = [
-    {name, privileges, ...settings},
-    {...privileges, ...settings},
-  ]
+  const body = {name, privileges, ...settings}
+  const after = {...privileges, ...settings}
   const needs = Object.keys(settings).length === 0 ? [] : (['teams'] as const)
   return {action: 'role create', step: `create role ${name}`, method: 'POST', path: '/roles', body, after, needs}
 }

@@ -9,7 +9,7 @@ import {FieldType, fieldTypeOf, type IndexSpec, isNormalised} from '../../../ent
 import {mergedIndexes} from '../../../entity/index-rules.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
-import {isBeingCreated, type Space, type SpaceConfig} from '../../../entity/space.js'
+import {isBeingCreated, type PartitionRange, type Space, type SpaceConfig} from '../../../entity/space.js'
 import {spaceFault} from '../../../entity/space-request.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {Objection} from '../../session/changes/proposal.js'
@@ -81,22 +81,13 @@ export class MigrationPlan {
 
 /** The records of the target that a migration can own, by their names in `MigrationState.owned`. */
 export function ownableRecords(target: Metadata): Map<string, StoredRecord<unknown>> {
-  const named = (kind: string, records: ReadonlyMap<string, StoredRecord<unknown>>) =>
-    [...records].map(([name, record]) => [`${kind} ${name}`, record] as const)
-  const spaces = new Map(
-    spaceRows(target).flatMap(({id, db, name}) => {
-      const record = target.spaces.get(id)
-      return record === undefined ? [] : [[`${db}/${name}`, record] as const]
-    }),
-  )
-  return new Map(
-    [
-      named('space', spaces),
-      named('alias', target.aliases),
-      named('user', target.users),
-      named('role', target.roles),
-    ].flat(),
-  )
+  const spaces = spaceRows(target).map(({id, db, name}) => [`${db}/${name}`, target.spaces.get(id)] as const)
+  const byKind = {space: spaces, alias: target.aliases, user: target.users, role: target.roles}
+  const records = new Map<string, StoredRecord<unknown>>()
+  for (const [kind, named] of Object.entries(byKind)) {
+    for (const [name, record] of named) if (record !== undefined) records.set(`${kind} ${name}`, record)
+  }
+  return records
 }
 
 /** Errors: NOT_FOUND for a name that the source does not have; GUARD_FAILED for a space that cannot be created here. */
@@ -193,12 +184,11 @@ function newIndexes({fields, indexes = []}: SpaceDefinition, present: SpaceRow):
 /** New ranges come first, because the last one cannot be dropped. One whose name stays and whose end changes is dropped first. */
 function newRanges({partition_rule: rule}: SpaceDefinition, present: SpaceRow, {keys}: Metadata): MasterRequest[] {
   const [wanted, had] = [rule?.ranges ?? [], present.record.partition_rule?.ranges ?? []]
-  const notIn = (others: typeof had) => (range: (typeof had)[number]) =>
+  const notIn = (others: readonly PartitionRange[]) => (range: PartitionRange) =>
     !others.some(({name, value}) => name === range.name && value === range.value)
   const [added, dropped] = [wanted.filter(notIn(had)), had.filter(notIn(wanted))]
-  const isInTheWay = (old: (typeof had)[number]) =>
-    added.some(({name, value}) => name === old.name || value === old.value)
-  const drop = ({name}: (typeof had)[number]) => dropRange(present, name, keys)
+  const isInTheWay = (old: PartitionRange) => added.some(({name, value}) => name === old.name || value === old.value)
+  const drop = ({name}: PartitionRange) => dropRange(present, name, keys)
   return [
     ...dropped.filter(isInTheWay).map(drop),
     ...added.map(({name, value}) => addRange(present, name, value)),

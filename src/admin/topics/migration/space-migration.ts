@@ -226,25 +226,9 @@ export class SpaceMigration {
 
   async #upserts(): Promise<UpsertCalls<SentDocument>> {
     const {target} = this.sessions
-    const {connections, signal, env} = target
-    const [routers, account, tls] = await Promise.all([
-      routerUrls(target),
-      connections.credentials(),
-      connections.httpTls(),
-    ])
     const {db, space} = this.migrated
-    const {onWait} = this.options
-    return new UpsertCalls({
-      db,
-      space,
-      routers,
-      ...account,
-      tls,
-      signal,
-      clock: env.clock,
-      window: new UpsertWindow(),
-      onWait,
-    })
+    const routers = await routerUrls(target)
+    return UpsertCalls.open(target, {db, space, routers, window: new UpsertWindow(), onWait: this.options.onWait})
   }
 
   async #patiently<T>(request: () => Promise<T>): Promise<T> {
