@@ -20,7 +20,7 @@ import {type LiveNodeState, nodeState} from '../../snapshot/states/node-state.js
 import {type PartitionState, partitionHealth} from '../../snapshot/states/partition-health.js'
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
 import {type ReplicaLine, replicaLines} from '../partitions/replica-line.js'
-import {rateFigures} from '../requests/rate-figures.js'
+import {type RateFigures, rateFigures} from '../requests/rate-figures.js'
 import {statusCard} from '../status-card.js'
 
 export interface ClusterOverview {
@@ -52,7 +52,7 @@ export interface ShownProcess {
   readonly fault?: string
 }
 
-export interface ShownNode {
+export interface ShownNode extends Pick<RateFigures, 'requestsPerSecond' | 'p99Ms'> {
   readonly id: NodeId
   readonly state: LiveNodeState
   readonly address: string | null
@@ -61,8 +61,6 @@ export interface ShownNode {
   /** Shares between 0 and 1; null if unknown. */
   readonly disk: number | null
   readonly memory: number | null
-  readonly requestsPerSecond: number | null
-  readonly p99Ms: number | null
 }
 
 /** What a replica looks like. A leader that is not well has the mark of its fault. */

@@ -8,7 +8,7 @@ import {sentence} from '../../../entity/sentence.js'
 import {type LogFilter, type LogLine, matchesLogFilter} from '../../../env/process/log-lines.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Session} from '../../session/session.js'
-import {answered, failed} from '../../snapshot/answer.js'
+import {settled} from '../../snapshot/answer.js'
 import {bundleHeader} from '../../snapshot/bundle/bundle.js'
 import {type BundledLogs, type StoredAnswer, storedAnswer} from '../../snapshot/bundle/bundled.js'
 import {namesServers} from '../../snapshot/collect-snapshot.js'
@@ -31,12 +31,8 @@ export async function collectLogs(
   const asked = sources.filter(({node}) => isAsked(node))
   return Promise.all(
     asked.map(async ({node, read}) => {
-      const source = {from: 'node', node, question: 'logPart'} as const
-      try {
-        return [node, storedAnswer(answered((await read(null)).lines, source))] as const
-      } catch (thrown) {
-        return [node, storedAnswer(failed(thrown, source))] as const
-      }
+      const lines = read(null).then((part) => part.lines)
+      return [node, storedAnswer(await settled(lines, {from: 'node', node, question: 'logPart'}))] as const
     }),
   )
 }

@@ -1,4 +1,5 @@
 import {Buffer} from 'node:buffer'
+import {text as wholeText} from 'node:stream/consumers'
 import type {NodeId} from '../../../entity/ids.js'
 import {writePrivately} from '../../../env/files/private-file.js'
 import {refused} from '../../../errors/coded-error.js'
@@ -47,9 +48,7 @@ export async function writeBundle(
   const stamp = new Date(takenAtMs).toISOString().replaceAll(/[:.]/g, '-')
   const file = path ?? `vearch-${metadata.keys.cluster}-${stamp}.bundle.jsonl`
   const reading = await session.readAnew()
-  const lines: string[] = []
-  for await (const line of bundleLines(snapshot, reading.scan(metadata.keys.all), {logs, redaction})) lines.push(line)
-  const text = lines.join('')
+  const text = await wholeText(bundleLines(snapshot, reading.scan(metadata.keys.all), {logs, redaction}))
   const bytes = Buffer.byteLength(text)
   if (sizeMax !== null && bytes > sizeMax) {
     throw refused(

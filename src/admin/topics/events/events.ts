@@ -109,24 +109,21 @@ function lost(from: number, to: number, remark: string): ClusterEvent {
  * NOT_FOUND for a future revision.
  */
 async function readingBefore(session: Session, since: number | 'all'): Promise<MetaReading> {
-  const readingAt = (revision: number) => session.readingAt(revision)
   const {revision: now} = await (await session.observed()).status({signal: session.signal})
-  if (since === 'all') return oldestReading(readingAt, {from: 1, to: now})
+  if (since === 'all') return oldestReading(session, {from: 1, to: now})
   if (since > now + 1) {
     throw new CodedError('NOT_FOUND', sentence`revision ${since} does not exist yet`, {
       hint: sentence`the latest revision is ${now}`,
     })
   }
-  return oldestReading(readingAt, {from: since - 1, to: now})
+  return oldestReading(session, {from: since - 1, to: now})
 }
 
 /** Other processes write the plans as files on this machine, so the files are polled. */
 const pollMs = 1_000
 
-export interface PlanEventOptions {
-  readonly catalogue: Catalogue
+export interface PlanEventOptions extends Pick<EventOptions, 'catalogue' | 'signal'> {
   readonly clock: Pick<Clock, 'sleep'>
-  readonly signal: AbortSignal
 }
 
 /** Yields new events of all plans, until the signal is aborted. */
@@ -134,8 +131,7 @@ export async function* planEvents(
   journal: Pick<PlanJournal, 'list'>,
   {catalogue, clock, signal}: PlanEventOptions,
 ): AsyncGenerator<ClusterEvent> {
-  const reported = new Map<string, number>()
-  for (const {plan, events} of await journal.list()) reported.set(plan.id, events.length)
+  const reported = new Map((await journal.list()).map(({plan, events}) => [plan.id, events.length]))
   while (!signal.aborted) {
     await clock.sleep(pollMs, signal).catch(() => {})
     if (signal.aborted) return

@@ -2,7 +2,7 @@
  * Translates a change of the metadata into events for operators. Their texts consist of names, numbers and values, so
  * they are the same in every language.
  */
-import {isObject, stringifyJson} from '../../../entity/json.js'
+import {asText, isObject} from '../../../entity/json.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type FieldChange, fieldChanges, recordChanges} from '../../session/changes/field-change.js'
 import {kindOf} from '../../session/records/record-kinds.js'
@@ -113,7 +113,7 @@ function arrow(before: unknown, after: unknown): string {
 function plain(value: unknown): string {
   if (value === undefined || value === null) return '–'
   if (Array.isArray(value) && value.every((element) => typeof element !== 'object')) return value.join(',')
-  const text = typeof value === 'object' ? stringifyJson(value) : String(value)
+  const text = asText(value)
   return text.length > valueCharactersMax ? `${text.slice(0, valueCharactersMax)}…` : text
 }
 

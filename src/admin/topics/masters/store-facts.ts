@@ -1,15 +1,11 @@
 import {CodedError} from '../../../errors/coded-error.js'
+import type {MetaStatus} from '../../../meta/store.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 
 /** The metadata store's own status. */
-export interface StoreFacts {
-  readonly endpoint: string
-  readonly backend: string
-  readonly version: string
-  readonly dbBytes: number
+export interface StoreFacts extends Pick<MetaStatus, 'endpoint' | 'backend' | 'version' | 'dbBytes' | 'revision'> {
   /** What a store without history would hold. */
   readonly contentBytes: number
-  readonly revision: number
   /** Alarms and connection failures of the store's members, as far as a master reports them. */
   readonly errors: readonly string[]
 }

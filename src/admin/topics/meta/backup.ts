@@ -34,11 +34,8 @@ export interface BackupOptions {
 }
 
 /** The content to write, and the facts to report about it. */
-interface Taken {
+interface Taken extends Pick<BackupRow, 'cluster' | 'revision' | 'keys'> {
   readonly content: Buffer
-  readonly cluster: string
-  readonly revision: number
-  readonly keys: number
   readonly source: string
   /** The extension of the file's name. */
   readonly ending: 'backup.jsonl' | 'db'

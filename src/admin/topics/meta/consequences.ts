@@ -12,9 +12,7 @@ import {clusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import type {PreparedChange} from './record-change.js'
 
-export interface Consequence {
-  readonly job: AutomaticAction['job']
-  readonly does: AutomaticAction['does']
+export interface Consequence extends Pick<AutomaticAction, 'job' | 'does'> {
   readonly subject: string
   readonly node: NodeId | null
   /** The number of documents that would be lost; null if it is unknown or nothing is lost. */

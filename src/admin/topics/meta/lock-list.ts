@@ -8,21 +8,18 @@
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
-import type {KeyValue, LeaseId} from '../../../meta/store.js'
+import type {KeyValue} from '../../../meta/store.js'
 import type {Listing} from '../../session/listing.js'
 import type {ObservedStore} from '../../session/session.js'
 import {type PreparedChange, preparedChange} from './record-change.js'
 import {wholeKey} from './show-meta.js'
 
-export interface LockRow {
-  readonly key: string
+export interface LockRow extends Pick<KeyValue, 'key' | 'lease' | 'modRevision'> {
   readonly name: string
   readonly owner: string
-  readonly lease: LeaseId | null
   /** The remaining seconds; null if there is no lease, it has ended, or the store could not be asked. */
   readonly ttl: number | null
   readonly state: 'held' | 'abandoned' | 'unknown'
-  readonly modRevision: number
 }
 
 /** `store` is null for a file or an old revision, because leases exist only in a live store. */

@@ -48,11 +48,10 @@ async function lastInHistory(
   key: string,
   now: KeyValue | null,
 ): Promise<KeyValue | null> {
-  const readingAt = (revision: number) => session.readingAt(revision)
   const isValid = (kv: KeyValue) => kv.lease === null && valueFault(meta.keys, kv) === null
-  let kv = now ?? (await lastBeforeDeletion(readingAt, meta, key))
+  let kv = now ?? (await lastBeforeDeletion(session, meta, key))
   while (kv !== null && !isValid(kv)) {
-    kv = kv.version === 1 ? null : await (await readingAt(kv.modRevision - 1)).get(key)
+    kv = kv.version === 1 ? null : await (await session.readingAt(kv.modRevision - 1)).get(key)
   }
   return kv
 }
@@ -61,13 +60,9 @@ async function lastInHistory(
  * A binary search between a revision at which the key existed and now. The search for the former goes back in growing
  * steps, so that a recent deletion is found with few reads.
  */
-async function lastBeforeDeletion(
-  readingAt: (revision: number) => Promise<MetaReading>,
-  meta: MetaReading,
-  key: string,
-): Promise<KeyValue | null> {
-  const oldest = (await oldestReading(readingAt, {from: 1, to: meta.revision})).revision
-  const at = async (revision: number) => (await readingAt(revision)).get(key)
+async function lastBeforeDeletion(session: Session, meta: MetaReading, key: string): Promise<KeyValue | null> {
+  const oldest = (await oldestReading(session, {from: 1, to: meta.revision})).revision
+  const at = async (revision: number) => (await session.readingAt(revision)).get(key)
   let missing = meta.revision
   let present = Math.max(oldest, meta.revision - 1)
   for (let back = 2; (await at(present)) === null; back *= 2) {

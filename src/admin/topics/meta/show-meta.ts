@@ -49,16 +49,11 @@ export async function summarizeMeta(meta: MetaReading): Promise<Listing<KindSumm
   return {rows: [...summaries.values()], source: sourceOf(meta), warnings: []}
 }
 
-export interface MetaRecord {
-  readonly key: string
+export interface MetaRecord extends Omit<KeyValue, 'value'> {
   /** The last part of the key: an id or a name. */
   readonly id: string
   /** The decoded value; null if it cannot be decoded. */
   readonly value: unknown
-  readonly createRevision: number
-  readonly modRevision: number
-  readonly version: number
-  readonly lease: string | null
   readonly broken: string | null
   /** The text, or the bytes in base64, of a value that cannot be decoded. */
   readonly raw: string | null
@@ -82,7 +77,8 @@ export async function listMeta(
   for await (const kv of meta.scan(prefixOf(kind, keys))) {
     if (kindOf(keys.parse(kv.key)) !== kind) continue
     const record = metaRecord(kv, kind)
-    if (selector !== null && record.id !== selector && nameIn(record.value) !== selector) continue
+    const name = isObject(record.value) ? record.value.name : undefined
+    if (selector !== null && record.id !== selector && name !== selector) continue
     rows.push(isRaw && kind !== 'users' ? {...record, value: decodedAs('text', kv), broken: null} : record)
   }
   const source = sourceOf(meta)
@@ -186,10 +182,6 @@ function reasonBroken({value}: KeyValue): string | null {
 function withoutPasswords(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   return Object.fromEntries(Object.entries(value).filter(([name]) => !/password/i.test(name)))
-}
-
-function nameIn(value: unknown): unknown {
-  return typeof value === 'object' && value !== null && 'name' in value ? value.name : undefined
 }
 
 /** Null if the bytes are not text. */

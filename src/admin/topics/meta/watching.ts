@@ -47,11 +47,9 @@ export async function* metaEvents(store: WatchedStore, options: MetaWatchOptions
 }
 
 /** The changes from one message of a watch. */
-export interface MetaChanges {
-  readonly at: string | null
+export interface MetaChanges extends Pick<MetaEvent, 'at' | 'event'> {
   /** All changes up to this revision have been reported. */
   readonly revision: number
-  readonly event: MetaEvent['event']
   readonly changes: readonly KeyChange[]
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type {NodeId} from '../../../entity/ids.js'
-import {stringifyJson} from '../../../entity/json.js'
+import {asText} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Clock} from '../../../env/clock.js'
 import type {Disk} from '../../../env/disk.js'
@@ -133,9 +133,8 @@ function chosen(parts: readonly Read[], pattern: RegExp | null): LoggedLine[] {
 
 /** The fields as they are shown to the user. */
 export function fieldsText({fields}: LogLine): string {
-  const text = (value: unknown) => (typeof value === 'object' ? stringifyJson(value) : String(value))
   return Object.entries(fields)
-    .map(([name, value]) => `${name}=${text(value)}`)
+    .map(([name, value]) => `${name}=${asText(value)}`)
     .join(' ')
 }
 

@@ -23,7 +23,7 @@ import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot, collectUntil} from '../../snapshot/collect-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
-import {awaitsLeader, leadersByNode} from '../../snapshot/replica-facts.js'
+import {awaitsLeader, hasReport, leadersByNode} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {registeredServer} from './registered.js'
 import {type DetachRequest, startInBackground} from './start-detached.js'
@@ -234,7 +234,7 @@ async function comesBack(session: Session, node: NodeId, isBack: typeof isServin
 }
 
 function isServing(snapshot: ClusterSnapshot, node: NodeId): boolean {
-  return isAlive(snapshot, node) && snapshot.nodes.get(node)?.answered === true
+  return isAlive(snapshot, node) && hasReport(snapshot, node)
 }
 
 function isHealthy(snapshot: ClusterSnapshot, node: NodeId): boolean {

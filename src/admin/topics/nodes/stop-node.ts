@@ -31,11 +31,9 @@ export interface StoppedNode {
   readonly place: string
 }
 
-export interface NodeProcess {
+export interface NodeProcess extends Omit<StoppedNode, 'node'> {
   /** The nodes that end with the process. Empty if the server has no id yet. */
   readonly nodes: readonly NodeId[]
-  readonly pid: number
-  readonly place: string
   /** The address for the request; null for a process on this machine, which gets a signal. */
   readonly address: NodeAddress | null
   readonly plan: Proposal

@@ -9,7 +9,7 @@ import {diskUsage} from '../../../ps/server/disk-usage.js'
 import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, type ObservedPartition} from '../../snapshot/observed-partition.js'
-import {holdersOf} from '../../snapshot/replica-facts.js'
+import {hasReport, holdersOf} from '../../snapshot/replica-facts.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 
 export interface DiskUsageLine extends Omit<DiskLine, 'partition' | 'verdict'> {
@@ -88,7 +88,7 @@ async function askServers(
   only: NodeId | undefined,
 ): Promise<Map<NodeId, Usage>> {
   const [{servers}, nodes] = await Promise.all([registeredServers(await session.reading(), []), session.nodes()])
-  const isAsked = (node: NodeId) => (only ?? node) === node && snapshot.nodes.get(node)?.answered === true
+  const isAsked = (node: NodeId) => (only ?? node) === node && hasReport(snapshot, node)
   const addresses = servers.filter(({name}) => isAsked(name)).map(rpcAddress)
   const [sizes, quarantines] = await Promise.all([
     nodes.askAll(addresses, 'diskUsage', () => ({})),

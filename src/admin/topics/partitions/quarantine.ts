@@ -124,16 +124,7 @@ export async function deleteQuarantined(
 }
 
 function lineOf(node: NodeId, data: QuarantinedData): QuarantineLine {
-  const {
-    partition_id,
-    bytes,
-    documents = null,
-    log_writes: logWrites = 0,
-    position = null,
-    time_stamp,
-    reason,
-    directory,
-  } = data
-  const since = isoTime(time_stamp)
-  return {node, partition: partition_id, bytes, documents, logWrites, position, since, reason, path: directory}
+  const {partition_id: partition, bytes, documents = null, log_writes: logWrites = 0, position = null, reason} = data
+  const since = isoTime(data.time_stamp)
+  return {node, partition, bytes, documents, logWrites, position, since, reason, path: data.directory}
 }

@@ -112,8 +112,8 @@ function lastActiveOf(nanoseconds: unknown): string | null {
 }
 
 function roleOf(raft: ObservedRaft | null, node: NodeId): ReplicaLine['raft'] {
-  if (raft === null || raft.members.length === 0) return raft?.leader === node ? 'leader' : null
-  if (raft.leader === node) return 'leader'
+  if (raft?.leader === node) return 'leader'
+  if (raft === null || raft.members.length === 0) return null
   return raft.members.includes(node) ? 'follower' : 'none'
 }
 

@@ -29,7 +29,7 @@ import {
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
 import {contentText, type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
-import {type ListedPartition, running} from '../../snapshot/replica-facts.js'
+import {type ListedPartition, type RunningReplica, running} from '../../snapshot/replica-facts.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 import {listQuarantine} from './quarantine.js'
@@ -107,10 +107,7 @@ function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartit
   return observed as ListedPartition
 }
 
-interface Survivor {
-  readonly node: NodeId
-  readonly info: PartitionInfo
-}
+type Survivor = Pick<RunningReplica, 'node' | 'info'>
 
 /**
  * The replica that can lead alone: the most advanced one, on this node if one is given. Null if none has documents, not even in its

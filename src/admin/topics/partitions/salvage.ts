@@ -48,7 +48,7 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
     if (answer.answered && address !== undefined) return salvageOn(session, partition, address, answer.value)
   }
   const refusal = answers.find((answer) => !answer.answered)
-  if (refusal !== undefined && !refusal.answered) throw refusal.error
+  if (refusal !== undefined) throw refusal.error
   throw new CodedError('PARTITION_NOT_EXIST', sentence`no server that is up has partition ${partition}`, {
     hint: `vearchctl why partition ${partition}`,
   })

@@ -5,21 +5,14 @@ import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import {askMasters, unheardWarnings} from './ask-masters.js'
 
-export interface ListedRequest {
-  readonly id: string
+export interface ListedRequest extends ServedBy, Pick<RequestRecord, 'id' | 'ms' | 'route' | 'phases'> {
   /** The time at which it began, in ISO 8601. */
   readonly since: string
-  readonly ms: number
-  readonly route: string
   /** `DB/SPACE`; null if the request named none that exists, or has not come so far. */
   readonly space: string | null
   readonly partition: number | null
   readonly client: string | null
   readonly user: string | null
-  readonly role: ServedBy['role']
-  readonly node: string
-  /** The parts of `ms`. */
-  readonly phases: Readonly<Record<string, number>>
   /** The request of a router that a partition server's call belongs to. */
   readonly partOf: string | null
   /** The `X-Request-Id` that the client got. */

@@ -1,6 +1,5 @@
 import {isZvecInstalled, zvecPackage} from '../../../conversion/zvec-reader.js'
 import {sentence} from '../../../entity/sentence.js'
-import type {Server} from '../../../entity/server.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {formatsOnDisk, storedFormats} from '../../../ps/server/stored-formats.js'
 import type {Session} from '../../session/session.js'
@@ -31,8 +30,7 @@ export async function checkUpgrade(
 
 /** The processes of the servers that answer as servers of this program do. */
 async function serverProcesses(session: Session, {metadata}: ClusterSnapshot): Promise<ServerProcess[]> {
-  const servers = [...metadata.servers].map(([name, {value}]): Server => ({...value, name}))
-  const addresses = servers.map(rpcAddress)
+  const addresses = [...metadata.servers].map(([name, {value}]) => rpcAddress({...value, name}))
   const calls = await session.nodes()
   const [pings, facts] = await Promise.all([
     calls.askAll(addresses, 'ping', () => ({})),

@@ -1,6 +1,7 @@
 /** The end of a capture, and the debug bundle that it produces: the last snapshot in the form of any bundle, and all samples beside it. */
 
 import {Buffer} from 'node:buffer'
+import {text as wholeText} from 'node:stream/consumers'
 import {sentence} from '../../../../entity/sentence.js'
 import type {Disk} from '../../../../env/disk.js'
 import {writePrivately} from '../../../../env/files/private-file.js'
@@ -89,10 +90,7 @@ async function bundleCapture(disk: Disk, capture: Capture, ended: CaptureEnd): P
   const {sample, parts, revision} = last
   const reading = new ContentReading(new Keys(cluster), place, {revision, kvs: keyValuesIn(parts)})
   const captured: Captured = {startedAt, everyMs, ended, samples}
-  const lines: string[] = []
-  for await (const line of backupLines(reading, sample.at, {bundle: bundledIn(last), capture: captured}))
-    lines.push(line)
-  const text = lines.join('')
+  const text = await wholeText(backupLines(reading, sample.at, {bundle: bundledIn(last), capture: captured}))
   const hint = sentence`move it away, then run vearchctl debug capture stop ${id}`
   if (await disk.exists(file)) throw refused(sentence`file ${file} already exists`, hint)
   const unfinished = `${file}.partial`
