@@ -139,11 +139,9 @@ function gapsOf(snapshot: ClusterSnapshot, kind: SourceKind): readonly Gap[] {
     case 'metadata':
       return []
     case 'store':
-      return one(snapshot.store)
     case 'leases':
-      return one(snapshot.leases)
     case 'config':
-      return one(snapshot.config)
+      return one(snapshot[kind])
     case 'backups':
       return one(snapshot.lastBackup)
     case 'disks':

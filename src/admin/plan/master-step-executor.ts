@@ -4,7 +4,7 @@
  */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {refused, tolerating} from '../../errors/coded-error.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Step} from './plan.js'
@@ -16,7 +16,7 @@ export interface MasterCaller {
 }
 
 export interface RecordWriter {
-  get(key: string, signal: AbortSignal): Promise<KeyValue | null>
+  get(key: string): Promise<KeyValue | null>
   /** Applies all changes or none, and only if every key is as it was read. Errors: GUARD_FAILED. */
   apply(
     action: string,
@@ -37,27 +37,19 @@ export class MasterStepExecutor implements StepExecutor {
   ) {}
 
   async execute(step: Step, modRevision: number | null, signal: AbortSignal): Promise<void> {
-    if (step.do === 'writeRecord') return this.#write(step, modRevision, signal)
+    if (step.do === 'writeRecord') return this.#write(step, modRevision)
     if (step.do === 'forgetNode') return this.#forgetNode(step.node, signal)
     const [route, fields] = requestOf(step)
     await this.master.call('POST', `/partitions/${route}`, {partition_ids: [step.partition], ...fields}, signal)
   }
 
   async #forgetNode(node: NodeId, signal: AbortSignal): Promise<void> {
-    try {
-      await this.master.call('DELETE', `/schedule/fail_server/${node}`, undefined, signal)
-    } catch (thrown) {
-      // The record was already removed.
-      if (!(thrown instanceof CodedError) || thrown.errorName !== 'PARTITION_SERVER_NOT_EXIST') throw thrown
-    }
+    const ifAlreadyRemoved = tolerating('PARTITION_SERVER_NOT_EXIST', null)
+    await this.master.call('DELETE', `/schedule/fail_server/${node}`, undefined, signal).catch(ifAlreadyRemoved)
   }
 
-  async #write(
-    {key, before, after}: Step & {readonly do: 'writeRecord'},
-    modRevision: number | null,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const kv = await this.writer.get(key, signal)
+  async #write({key, before, after}: Step & {readonly do: 'writeRecord'}, modRevision: number | null): Promise<void> {
+    const kv = await this.writer.get(key)
     const isAsExpected =
       modRevision === null
         ? (kv === null ? null : decodedText(this.keys, kv)) === before

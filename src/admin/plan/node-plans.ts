@@ -20,6 +20,8 @@ import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
 type Options = Pick<DraftOptions, 'force'>
 type EmptyOptions = Options & {readonly to?: NodeId | null}
 
+type Transfers = {readonly to: NodeId | null; readonly max: number | null}
+
 /** Moves everything off a node that remains in the cluster. */
 export function planDrain(snapshot: ClusterSnapshot, node: NodeId, options: DrainOptions = {}): Plan {
   const {leadersOnly = false, cordonedAtMs = null, ...rest} = options
@@ -34,7 +36,7 @@ export function planDrain(snapshot: ClusterSnapshot, node: NodeId, options: Drai
     const cordon = cordonRecord(action, cordonedAtMs, servers.get(node)?.value ?? {})
     draft.write(keys.cordon(node), null, stringifyJson(cordon))
   }
-  if (leadersOnly) transferLeaders(draft, node)
+  if (leadersOnly) transferLeaders(draft, node, {to: null, max: null})
   else moveAll(draft, node, null)
   return draft.build()
 }
@@ -49,11 +51,7 @@ export interface DrainOptions extends Options {
  * Transfers the leadership of all partitions that a node leads. If `to` is null, each goes to the replica whose node
  * leads the fewest.
  */
-export function planTransferFrom(
-  snapshot: ClusterSnapshot,
-  node: NodeId,
-  {to, max}: {readonly to: NodeId | null; readonly max: number | null},
-): Plan {
+export function planTransferFrom(snapshot: ClusterSnapshot, node: NodeId, {to, max}: Transfers): Plan {
   requireKnown(snapshot, node)
   const draft = new PlanDraft(snapshot, {action: `partitions transfer-leader${flagsText({from: node, to, max})}`})
   transferLeaders(draft, node, {to, max})
@@ -135,11 +133,7 @@ function moveAll(draft: PlanDraft, node: NodeId, to: NodeId | null): void {
   draft.empties(node)
 }
 
-function transferLeaders(
-  draft: PlanDraft,
-  node: NodeId,
-  {to = null, max = null}: {readonly to?: NodeId | null; readonly max?: number | null} = {},
-): void {
+function transferLeaders(draft: PlanDraft, node: NodeId, {to, max}: Transfers): void {
   const leading = leadersByNode(draft.snapshot)
   const led = draft.placements.on(node).filter(({id}) => draft.observed(id).placement.leader === node)
   for (const {id} of led.slice(0, max ?? led.length)) {

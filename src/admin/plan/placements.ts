@@ -1,5 +1,6 @@
 /** The replicas and leaders of partitions, as they are and as the steps of a plan would change them. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
+import type {Space} from '../../entity/space.js'
 import {type PartitionPlacement, presentPlacement} from '../diagnosis/placement/candidates.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
@@ -57,4 +58,9 @@ function placementAfter({replicas, leader}: PartitionPlacement, step: Step): Par
 /** A leader that is removed transfers its leadership first. */
 function afterLeadershipTransfer({replicas, leader}: PartitionPlacement, gone: NodeId): PartitionPlacement {
   return {replicas, leader: leader === gone ? (replicas[0] ?? null) : leader}
+}
+
+/** The record of a space with other replicas for one of its partitions. */
+export function withPlacement(space: Space, id: PartitionId, replicas: readonly NodeId[]): Space {
+  return {...space, partitions: space.partitions.map((one) => (one.id === id ? {...one, replicas} : one))}
 }

@@ -19,7 +19,7 @@ import {recordAt} from '../session/records/metadata-reader.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
 import {Placements} from './placements.js'
-import {blockedBy, type Plan, type Precondition, planOf, type Step, type Verify} from './plan.js'
+import {blockedBy, changedPartition, type Plan, type Precondition, planOf, type Step, type Verify} from './plan.js'
 
 type RecordStep = Step & {readonly do: 'writeRecord'}
 
@@ -231,9 +231,7 @@ export class PlanDraft {
   }
 
   #placementsExpected(): Verify[] {
-    const touched = new Set(
-      this.#steps.flatMap((step) => ('partition' in step && step.do !== 'transferLeader' ? [step.partition] : [])),
-    )
+    const touched = new Set(this.#steps.map(changedPartition))
     return [...this.placements.changed].flatMap(([partition, {replicas}]): Verify[] => {
       const leader = this.#leaders.get(partition)
       return [

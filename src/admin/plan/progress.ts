@@ -3,16 +3,17 @@
  * preconditions do not hold.
  */
 
+import {getOrMake} from '../../entity/maps.js'
 import {sameNodes} from '../../entity/partition.js'
 import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {subjectText} from '../diagnosis/finding.js'
 import {type Message, texts} from '../messages/message.js'
 import type {Metadata} from '../session/records/metadata.js'
-import {asWritten, readableAt, recordAt} from '../session/records/metadata-reader.js'
+import {asWritten, recordAt} from '../session/records/metadata-reader.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {Placements} from './placements.js'
 import type {Plan, Precondition, Step, Verify} from './plan.js'
-import {decodedText, recordText} from './record-text.js'
+import {decodedText, recordTextAt} from './record-text.js'
 
 const say = texts({
   'verify.replicas': 'partition {partition} has replicas on nodes {has} instead of {replicas}',
@@ -38,7 +39,7 @@ export function staleKeys({preconditions}: Plan, metadata: Metadata, fromStep: n
 
 export function isDone(step: Step, snapshot: ClusterSnapshot): boolean {
   if (step.do === 'forgetNode') return !snapshot.metadata.failServers.has(step.node)
-  if (step.do === 'writeRecord') return textAt(snapshot.metadata, step.key) === asDecoded(step, snapshot.metadata)
+  if (step.do === 'writeRecord') return recordTextAt(snapshot.metadata, step.key) === asDecoded(step, snapshot.metadata)
   const placement = new Placements(snapshot).of(step.partition)
   if (placement === undefined) return false
   const {replicas, leader} = placement
@@ -57,12 +58,8 @@ export function isDone(step: Step, snapshot: ClusterSnapshot): boolean {
 export function unmet({verify}: Plan, snapshot: ClusterSnapshot): Message[] {
   const placements = new Placements(snapshot)
   const found = new Map<string, ReadonlySet<string>>()
-  const subjectsOf = (code: string): ReadonlySet<string> => {
-    const subjects =
-      found.get(code) ?? new Set(findingsOf(checkOf(code), snapshot).map(({subject}) => subjectText(subject)))
-    found.set(code, subjects)
-    return subjects
-  }
+  const subjectsOf = (code: string) =>
+    new Set(findingsOf(checkOf(code), snapshot).map(({subject}) => subjectText(subject)))
   const failureOf = (expected: Verify): Message | null => {
     switch (expected.expect) {
       case 'replicas': {
@@ -81,11 +78,11 @@ export function unmet({verify}: Plan, snapshot: ClusterSnapshot): Message[] {
       }
       case 'cured': {
         const {code, subject} = expected
-        return subjectsOf(code).has(subject) ? say('verify.cured', {code, subject}) : null
+        return getOrMake(found, code, subjectsOf).has(subject) ? say('verify.cured', {code, subject}) : null
       }
       case 'record': {
         const {key, value} = expected
-        return textAt(snapshot.metadata, key) === value ? null : say('verify.record', {key})
+        return recordTextAt(snapshot.metadata, key) === value ? null : say('verify.record', {key})
       }
     }
   }
@@ -95,9 +92,4 @@ export function unmet({verify}: Plan, snapshot: ClusterSnapshot): Message[] {
 /** The record in a plan may be encoded differently, so it is decoded before the comparison. */
 function asDecoded({key, after}: Step & {readonly do: 'writeRecord'}, {keys}: Metadata): string | null {
   return after === null ? null : decodedText(keys, asWritten(key, new TextEncoder().encode(after)))
-}
-
-function textAt(metadata: Metadata, key: string): string | null {
-  const known = readableAt(metadata, key)
-  return known === undefined ? null : recordText(known.value)
 }

@@ -1,7 +1,8 @@
 import {stringifyJson} from '../../entity/json.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
-import {MetadataReader, readableAt} from '../session/records/metadata-reader.js'
+import type {Metadata} from '../session/records/metadata.js'
+import {metadataOf, readableAt} from '../session/records/metadata-reader.js'
 
 /** Encodes a decoded record: text as it is, everything else as JSON. */
 export function recordText(value: unknown): string {
@@ -14,8 +15,11 @@ export function recordText(value: unknown): string {
  * are equal.
  */
 export function decodedText(keys: Keys, kv: KeyValue): string | null {
-  const reader = new MetadataReader({keys, place: '', revision: kv.modRevision})
-  reader.add(kv)
-  const known = readableAt(reader.metadata, kv.key)
+  return recordTextAt(metadataOf({keys, place: '', revision: kv.modRevision}, [kv]), kv.key)
+}
+
+/** Null if the key has no record that can be read. */
+export function recordTextAt(metadata: Metadata, key: string): string | null {
+  const known = readableAt(metadata, key)
   return known === undefined ? null : recordText(known.value)
 }

@@ -4,7 +4,7 @@
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {diagnose} from '../diagnosis/diagnose.js'
-import {type Finding, subjectText} from '../diagnosis/finding.js'
+import {type Finding, findingText} from '../diagnosis/finding.js'
 import {type Health, healthOf} from '../diagnosis/health/health.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import {sizeOf} from '../snapshot/observed-partition.js'
@@ -49,9 +49,8 @@ export function rehearse(snapshot: ClusterSnapshot, plan: Plan): Rehearsal {
 
 /** Findings are the same if they have the same code and subject. */
 function without(findings: readonly Finding[], others: readonly Finding[]): Finding[] {
-  const identity = ({code, subject}: Finding) => `${code} ${subjectText(subject)}`
-  const excluded = new Set(others.map(identity))
-  return findings.filter((finding) => !excluded.has(identity(finding)))
+  const excluded = new Set(others.map(findingText))
+  return findings.filter((finding) => !excluded.has(findingText(finding)))
 }
 
 /** A move adds a replica before it removes one, so its result is also its lowest redundancy. */

@@ -18,6 +18,7 @@ import {outvotedReplicas} from '../snapshot/divergence.js'
 import {idsInUse} from '../snapshot/ids-in-use.js'
 import {docsOf, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {damagedReplicas, hasReport, lastOpenReplica, rescueCommand, soundReplicas} from '../snapshot/replica-facts.js'
+import {withPlacement} from './placements.js'
 import {blockedBy, type Plan} from './plan.js'
 import {type DraftOptions, PlanDraft} from './plan-draft.js'
 import {recordText} from './record-text.js'
@@ -207,10 +208,7 @@ function alignRecords(draft: PlanDraft, finding: Finding): void {
   if (raft === null || raft.members.length === 0) throw unknownLeader(id)
   const {members} = raft
   if (record !== null) rewrite(draft, record, () => ({replicas: members}))
-  if (listing === null) return
-  rewrite(draft, listing.space, ({partitions}) => ({
-    partitions: partitions.map((partition) => (partition.id === id ? {...partition, replicas: members} : partition)),
-  }))
+  if (listing !== null) rewrite(draft, listing.space, (space) => withPlacement(space, id, members))
 }
 
 /** Restores the partition's record from its space's record and the raft status. */

@@ -6,14 +6,13 @@
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import {getOrMake} from '../../entity/maps.js'
 import type {PartitionInfo, RaftStatus} from '../../entity/report.js'
-import type {Space} from '../../entity/space.js'
 import type {PartitionPlacement} from '../diagnosis/placement/candidates.js'
-import type {Metadata, StoredRecord} from '../session/records/metadata.js'
+import type {Metadata} from '../session/records/metadata.js'
 import {MetadataReader} from '../session/records/metadata-reader.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
 import {soundReplicas} from '../snapshot/replica-facts.js'
-import {Placements} from './placements.js'
+import {Placements, withPlacement} from './placements.js'
 import type {Step} from './plan.js'
 
 export function simulatePlan(snapshot: ClusterSnapshot, steps: readonly Step[]): ClusterSnapshot {
@@ -32,35 +31,25 @@ function metadataAfter(
   const records = new Map(metadata.partitions)
   const servers = new Map(metadata.servers)
   const failServers = new Map(metadata.failServers)
-  for (const [id, placement] of placements.changed) {
+  for (const [id, {replicas, leader}] of placements.changed) {
     const observed = partitions.get(id)
     const record = records.get(id)
     if (record !== undefined) {
-      records.set(id, {
-        ...record,
-        value: {...record.value, replicas: placement.replicas, leader_name: placement.leader ?? nodeId(0)},
-      })
+      records.set(id, {...record, value: {...record.value, replicas, leader_name: leader ?? nodeId(0)}})
     }
     if (observed === undefined) continue
     const space = observed.listing === null ? undefined : spaces.get(observed.listing.space.value.id)
-    if (space !== undefined) spaces.set(space.value.id, withPlacement(space, id, placement))
+    if (space !== undefined) spaces.set(space.value.id, {...space, value: withPlacement(space.value, id, replicas)})
     // A node that has left the group no longer lists the partition.
     for (const node of observed.replicas.keys()) {
       const server = servers.get(node)
-      if (server === undefined || placement.replicas.includes(node)) continue
+      if (server === undefined || replicas.includes(node)) continue
       const p_ids = (server.value.p_ids ?? []).filter((held) => held !== id)
       servers.set(node, {...server, value: {...server.value, p_ids}})
     }
   }
   for (const step of steps) if (step.do === 'forgetNode') failServers.delete(step.node)
   return rewritten({...metadata, spaces, partitions: records, servers, failServers}, steps)
-}
-
-function withPlacement(space: StoredRecord<Space>, id: number, {replicas}: PartitionPlacement): StoredRecord<Space> {
-  const partitions = space.value.partitions.map((partition) =>
-    partition.id === id ? {...partition, replicas} : partition,
-  )
-  return {...space, value: {...space.value, partitions}}
 }
 
 function rewritten(metadata: Metadata, steps: readonly Step[]): Metadata {

@@ -21,6 +21,7 @@ import {decodeRecord} from '../../meta/repository.js'
 import {type Message, texts} from '../messages/message.js'
 import {type ReportedReplica, replicasIn} from '../snapshot/master-answers.js'
 import type {RecordWriter} from './master-step-executor.js'
+import {withPlacement} from './placements.js'
 import type {Step} from './plan.js'
 import type {StepExecutor} from './plan-run.js'
 
@@ -90,7 +91,7 @@ export class VearchStepExecutor implements StepExecutor {
     )
     for (let attempts = 0; ; attempts++) {
       const {members} = await this.#group(partition, signal)
-      await this.#record(partition, members, signal)
+      await this.#record(partition, members)
       if (members.includes(node) === (step.do === 'addReplica')) return
       if (attempts === attemptsMax) throw failure
       await this.parts.executor.execute(step, null, signal).catch((thrown: unknown) => {
@@ -163,17 +164,16 @@ export class VearchStepExecutor implements StepExecutor {
   }
 
   /** Writes the members into the record of the space. The leader keeps that of the partition. */
-  async #record(partition: PartitionId, members: readonly NodeId[], signal: AbortSignal): Promise<void> {
+  async #record(partition: PartitionId, members: readonly NodeId[]): Promise<void> {
     const {records, keys, action} = this.parts
-    const ofPartition = await records.get(keys.partition(partition), signal)
+    const ofPartition = await records.get(keys.partition(partition))
     const ids = ofPartition === null ? null : decodeRecord<Partition>(ofPartition.value)
-    const before = ids === null ? null : await records.get(keys.space(ids.db_id, ids.space_id), signal)
+    const before = ids === null ? null : await records.get(keys.space(ids.db_id, ids.space_id))
     if (before === null) throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${partition} does not exist`)
     const space = decodeRecord<Space>(before.value)
     if (space.partitions.every(({id, replicas = []}) => id !== partition || sameNodes(replicas, members))) return
-    const partitions = space.partitions.map((one) => (one.id === partition ? {...one, replicas: members} : one))
     // Routers ignore a record whose version has not grown.
-    const after = stringifyJson({...space, version: space.version + 1, partitions})
+    const after = stringifyJson({...withPlacement(space, partition, members), version: space.version + 1})
     await records.apply(action, [{key: before.key, before, after}])
   }
 }

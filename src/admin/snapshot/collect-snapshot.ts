@@ -117,7 +117,9 @@ async function observe(
     portState: (address: string) => portState(addressIn(address), portTimeoutMs),
     ...(isPatient ? {patienceMs: () => retryTimeoutMs(session)} : {}),
     storeEndpoints: isLive ? await connections.etcdEndpoints() : [],
-    quotaBytes: (endpoint: string, until: AbortSignal) => askQuota(session, endpoint, until),
+    // Versions before 3.6 report the quota only among their metrics.
+    quotaBytes: async (endpoint: string, until: AbortSignal) =>
+      etcdQuota(endpoint, env.clock, {signal: until, ...(await connections.etcdTls())}),
     ...(isLive && isProtected
       ? {protection: async (call: CallOptions) => (await connections.reader()).protection(call)}
       : {}),
@@ -241,11 +243,6 @@ async function certificateReader({disk}: Pick<Env, 'disk'>, config: TlsConfig): 
   ])
   const tls = await callerTls(disk, config)
   return {hasHttps: config.http, read: (address, signal) => presentedExpiry(addressIn(address), tls, signal)}
-}
-
-/** Versions before 3.6 report the quota only among their metrics. */
-async function askQuota({connections, env}: Session, endpoint: string, signal: AbortSignal): Promise<number | null> {
-  return etcdQuota(endpoint, env.clock, {signal, ...(await connections.etcdTls())})
 }
 
 const triesMax = 20

@@ -283,11 +283,10 @@ function liveAddresses({servers}: Metadata): [NodeId, ServerAddress][] {
 function lastAddresses(metadata: Metadata): [NodeId, ServerAddress][] {
   const {servers, failServers, startedServers, formerServers = [], partitions} = metadata
   const recorded = [...failServers].map(([node, {value}]): [NodeId, ServerAddress] => [node, value.server])
-  const isMissing = (node: NodeId) => !servers.has(node) && !failServers.has(node) && startedServers.has(node)
-  const missing = [...partitions.values()].flatMap(({value}) => (value.replicas ?? []).filter(isMissing))
-  const started = [...new Set(missing)].flatMap((node): [NodeId, ServerAddress][] => {
+  const listed = new Set([...partitions.values()].flatMap(({value}) => value.replicas ?? []))
+  const started = [...listed].flatMap((node): [NodeId, ServerAddress][] => {
     const record = startedServers.get(node)?.value
-    return record === undefined ? [] : [[node, record]]
+    return record === undefined || failServers.has(node) ? [] : [[node, record]]
   })
   return [...recorded, ...started, ...formerServers].filter(([node, {ip}]) => !servers.has(node) && ip !== '')
 }

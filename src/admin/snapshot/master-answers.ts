@@ -92,7 +92,7 @@ export async function serversOfMaster(
   const paths = ['/', '/servers', '/cluster/stats', '/cluster/health?detail=true']
   const [self, servers, stats, health] = await Promise.all(paths.map(dataOrNull))
   if (servers === null || !isObject(self) || self.name !== cluster) return null
-  const detailed = new Map(detailsIn(health))
+  const detailed = detailsIn(health)
   for (const info of replicasIn(stats)) detailed.set(`${info.raft_status.NodeID} ${info.pid}`, info)
   const reports = new Map<NodeId, Answer<NodeReport>>()
   for (const {server, error, partitions: listed} of objectsIn(servers, 'servers')) {
@@ -130,7 +130,7 @@ export function replicasIn(stats: unknown): ReportedReplica[] {
 export type ReportedReplica = PartitionInfo & {readonly raft_status: RaftStatus}
 
 /** The raft status of each leader, by node and partition. */
-function detailsIn(health: unknown): ReadonlyMap<string, Partial<PartitionInfo>> {
+function detailsIn(health: unknown): Map<string, Partial<PartitionInfo>> {
   const found = new Map<string, Partial<PartitionInfo>>()
   for (const space of objectsAmong(health).flatMap((db) => objectsIn(db, 'spaces'))) {
     for (const {pid, node_id, raft_status, path, unreachable} of infosIn(space.partitions)) {

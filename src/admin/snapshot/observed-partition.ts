@@ -224,12 +224,14 @@ export function leaderOf(observed: ObservedPartition): NodeId | null {
   return observed.raft?.leader ?? (observed.record?.value.leader_name || null)
 }
 
-/**
- * Whether the server that leads is up, as far as its lease tells. Members that know no leader take precedence over the record: the
- * last leader may be up without a majority.
- */
+/** As `leaderOf`, but members that know no leader take precedence over the record: the last leader may be up without a majority. */
+export function electedLeader(observed: ObservedPartition): NodeId | null {
+  return observed.raft === null ? leaderOf(observed) : observed.raft.leader
+}
+
+/** Whether the server that leads is up, as far as its lease tells. */
 export function hasLeader(observed: ObservedPartition, {metadata}: Pick<SnapshotFacts, 'metadata'>): boolean {
-  const leader = observed.raft === null ? leaderOf(observed) : observed.raft.leader
+  const leader = electedLeader(observed)
   return leader !== null && metadata.servers.has(leader)
 }
 

@@ -1,7 +1,7 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {sameNodes} from '../../../entity/partition.js'
 import {texts} from '../../messages/message.js'
-import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
+import {intendedReplicas, isChanging, listedReplicas} from '../../snapshot/observed-partition.js'
 import {hasReport, running, servingPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck, evidence, ofPartition, raftEvidence, recordEvidence} from '../finding.js'
 import {awaitsRestart, membersRepair} from '../remedies/replica-commands.js'
@@ -28,10 +28,7 @@ export const vc104 = doctorCheck({
       const members = raft === null || raft.members.length === 0 ? intended : settled(raft.members)
       const holders = settled(running(observed).map(({node}) => node))
       // A replica that only awaits a restart is VC139.
-      const isClosed = (node: NodeId) => {
-        const replica = observed.replicas.get(node)
-        return replica !== undefined && awaitsRestart(replica)
-      }
+      const isClosed = (node: NodeId) => listedReplicas(observed).some((one) => one.node === node && awaitsRestart(one))
       const missing = intended.filter((node) => hasReport(snapshot, node) && !holders.includes(node) && !isClosed(node))
       const extra = holders.filter((node) => !intended.includes(node))
       const agrees = sameNodes(intended, recorded) && sameNodes(intended, members)

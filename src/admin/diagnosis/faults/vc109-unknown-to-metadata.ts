@@ -4,7 +4,7 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {firstExamples, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isForgotten, olderMetadata} from '../../snapshot/older-metadata.js'
-import {isOnServer, lostSpaces, metadataLoss, unrecordedPartitions} from '../../snapshot/replica-facts.js'
+import {isOnServer, lostSpaces, unrecordedPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck, evidence, type Found, ofNode, recordEvidence} from '../finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
@@ -57,7 +57,7 @@ export const vc109 = doctorCheck({
             : (first ?? (ids.every(isListed) ? 'vearchctl repair VC105' : `vearchctl partitions disk --node ${node}`)),
       }
     })
-    return [...open, ...(first === null && metadataLoss(snapshot) === null ? closedReplicas(snapshot, newer) : [])]
+    return [...open, ...(first === null ? closedReplicas(snapshot, newer) : [])]
   },
 })
 

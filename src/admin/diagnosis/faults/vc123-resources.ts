@@ -7,8 +7,7 @@ import {unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
 import {fullResources, isLimitLow, refusingServers} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, ofNode, ofPartition, recordEvidence} from '../finding.js'
-import {restartCommand} from '../remedies/server-commands.js'
-import {stopObjections} from '../remedies/stop-objections.js'
+import {neededRestart} from '../remedies/server-commands.js'
 
 const say = texts({
   'VC123.disk': 'disk {used} full; at {limit} (resource_limit_rate) its partitions refuse writes',
@@ -110,7 +109,7 @@ function raisedLimit(node: NodeId, snapshot: ClusterSnapshot): string {
   const {conf = 'FILE'} = snapshot.metadata.startedServers.get(node)?.value ?? {}
   const rate = clusterSettingsDefault.resourceLimitRate
   const set = shellCommand`vearchctl config set global.resource_limit_rate ${rate} --conf ${conf}`
-  return `${set} && ${restartCommand(node, snapshot, {isForced: stopObjections(snapshot, [node]).length > 0})}`
+  return `${set} && ${neededRestart(node, snapshot)}`
 }
 
 function usageOf(node: NodeId, resource: 'disk' | 'memory'): string {

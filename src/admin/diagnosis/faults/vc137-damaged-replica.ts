@@ -1,4 +1,3 @@
-import type {NodeId} from '../../../entity/ids.js'
 import {type Message, texts} from '../../messages/message.js'
 import {intendedReplicas, type ObservedPartition, type ObservedReplica} from '../../snapshot/observed-partition.js'
 import {damagedReplicas, hasOnlyOpenFiles, rescueCommand, soundReplicas} from '../../snapshot/replica-facts.js'
@@ -47,15 +46,7 @@ export const vc137 = doctorCheck({
 
 function messageOf(observed: ObservedPartition, replica: ObservedReplica, isLast: boolean): Message {
   const {node} = replica
-  if (hasOnlyOpenFiles(replica)) return isLast ? keepRunning(observed, node) : say('VC137.open', {node})
-  return isLast ? say('VC137.last', {node, others: othersThan(node, observed)}) : say('VC137', {node})
-}
-
-/** The warning for the server that has the last copy of a partition, in files that it has open and that were deleted. */
-function keepRunning(observed: ObservedPartition, node: NodeId): Message {
-  return say('VC137.lastOpen', {node, others: othersThan(node, observed)})
-}
-
-function othersThan(node: NodeId, observed: ObservedPartition): readonly NodeId[] {
-  return intendedReplicas(observed).filter((other) => other !== node)
+  const others = intendedReplicas(observed).filter((other) => other !== node)
+  if (hasOnlyOpenFiles(replica)) return isLast ? say('VC137.lastOpen', {node, others}) : say('VC137.open', {node})
+  return isLast ? say('VC137.last', {node, others}) : say('VC137', {node})
 }

@@ -1,4 +1,5 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {addTo} from '../../../entity/maps.js'
 import {texts} from '../../messages/message.js'
 import {isolatedMembers} from '../../snapshot/replica-facts.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
@@ -24,7 +25,7 @@ export const vc148 = doctorCheck({
       for (const node of isolatedMembers(observed)) {
         // A replica that is not open hears nobody, whatever the network does: see VC137 and VC139.
         if (observed.replicas.get(node)?.info?.error) continue
-        if (contactWith(node, snapshot) === 'up') isolated.set(node, [...(isolated.get(node) ?? []), observed.id])
+        if (contactWith(node, snapshot) === 'up') addTo(isolated, node, observed.id)
       }
     }
     return [...isolated].map(([node, partitions]) => ({

@@ -13,9 +13,8 @@ export const vc150 = doctorCheck({
   explanation: 'A cluster stores documents on its partition servers alone. Without one, no space can be created.',
   isInHealth: true,
   check(snapshot) {
-    const {keys, servers} = snapshot.metadata
-    if (servers.size > 0 || namedNodes(snapshot).size > 0) return []
-    const records = keyEvidence(snapshot, keys.serverPrefix, {records: 0})
+    if (namedNodes(snapshot).size > 0) return []
+    const records = keyEvidence(snapshot, snapshot.metadata.keys.serverPrefix, {records: 0})
     const [message, next] = [say('VC150'), usualStart('ps', startFacts(snapshot))]
     return [{subject: ofCluster, message, evidence: [records], next, health: degradation(message)}]
   },

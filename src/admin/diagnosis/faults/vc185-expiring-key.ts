@@ -12,7 +12,6 @@ export const vc185 = doctorCheck({
   title: 'an API key that is in use expires',
   explanation:
     'The key was used in the last seven days, and expires in the next seven or has expired. Create another one with vearchctl user create-key, give it to the program, and delete the old one.',
-  needs: ['metadata'],
   *check(snapshot) {
     const {metadata, takenAtMs} = snapshot
     for (const {key, value} of metadata.users.values()) {

@@ -8,6 +8,7 @@
  */
 
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {getOrMake} from '../../../entity/maps.js'
 import {exitCode} from '../../../errors/codes.js'
 import {elapsedText, type Message, texts} from '../../messages/message.js'
 import {otherSignkey} from '../../snapshot/answer.js'
@@ -194,9 +195,8 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
     if (observed.isRemoved) continue
     const health = partitionHealth(observed, snapshot)
     byState[health.state]++
-    const ofState = groupOf(observed, health) ?? ids.get(health.state)
-    if (ofState === undefined) ids.set(health.state, [observed.id])
-    else ofState.push(observed.id)
+    const group = groupOf(observed, health) ?? getOrMake(ids, health.state, () => [])
+    group.push(observed.id)
     // A partition that is being created does not serve yet, and an orphan never will.
     if (!isServing(observed) && damagedSpaceOf(observed, snapshot.metadata) === null) continue
     const served = asServed(observed)

@@ -55,7 +55,7 @@ export class Balance {
     private readonly moves: Moves,
     nodes: readonly NodeId[],
     private readonly by: RebalanceMeasure,
-    private readonly space: string | null,
+    space: string | null,
   ) {
     for (const node of nodes) {
       this.#load.set(node, 0)
@@ -66,18 +66,13 @@ export class Balance {
       const placement = moves.placementOf(observed)
       const weight = weightOf(observed, by)
       const holders = by === 'leaders' ? (placement.leader === null ? [] : [placement.leader]) : placement.replicas
-      for (const node of holders) this.#addLoad(node, observed, weight)
+      // Partitions of other spaces count towards the load but are not moved.
+      const isWanted = space === null || spaceName(moves.snapshot, observed.listing.space.value) === space
+      for (const node of holders.filter((holder) => this.#load.has(holder))) {
+        this.#load.set(node, this.#loadOf(node) + weight)
+        if (isWanted) this.#held.get(node)?.set(observed, weight)
+      }
     }
-  }
-
-  /** Partitions of other spaces count towards the load but are not moved. */
-  #addLoad(node: NodeId, observed: ObservedPartition, weight: number): void {
-    if (!this.#load.has(node)) return
-    this.#load.set(node, this.#loadOf(node) + weight)
-    const isWanted =
-      this.space === null ||
-      (observed.listing !== null && spaceName(this.moves.snapshot, observed.listing.space.value) === this.space)
-    if (isWanted) this.#held.get(node)?.set(observed, weight)
   }
 
   get score(): number {

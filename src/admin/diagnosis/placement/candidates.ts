@@ -1,6 +1,7 @@
 /** Finds the servers that may take a replica, best first, by the rules of placement. */
 
 import type {NodeId} from '../../../entity/ids.js'
+import {getOrMake} from '../../../entity/maps.js'
 import type {Server} from '../../../entity/server.js'
 import {type AntiAffinity, eligibleServers} from '../../../master/spaces/placement.js'
 import {type ClusterSnapshot, serverOf} from '../../snapshot/cluster-snapshot.js'
@@ -63,18 +64,12 @@ export class Candidates {
   #eligibleFor({listing}: ObservedPartition): readonly Server[] {
     if (listing === null) return []
     const {resource_name: resourceName, db_id: db} = listing.space.value
-    const key = `${db} ${resourceName}`
-    const known = this.#eligible.get(key)
-    if (known !== undefined) return known
-    const {servers, dbs, cordons} = this.snapshot.metadata
-    const live = [...servers].map(([name, {value}]) => ({...value, name}))
-    const found = eligibleServers(live, {
-      resourceName,
-      dbServers: dbs.get(db)?.value.ps ?? [],
-      cordoned: new Set(cordons.keys()),
+    return getOrMake(this.#eligible, `${db} ${resourceName}`, () => {
+      const {servers, dbs, cordons} = this.snapshot.metadata
+      const live = [...servers].map(([name, {value}]) => ({...value, name}))
+      const dbServers = dbs.get(db)?.value.ps ?? []
+      return eligibleServers(live, {resourceName, dbServers, cordoned: new Set(cordons.keys())})
     })
-    this.#eligible.set(key, found)
-    return found
   }
 }
 

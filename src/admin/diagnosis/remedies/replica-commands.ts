@@ -16,7 +16,6 @@ import {fullResources} from '../../snapshot/states/conditions.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
 import {type BlockedPort, blockedPortsOf} from '../../snapshot/states/symptoms.js'
 import {raisedFileLimit, restartCommand, startCommand} from './server-commands.js'
-import {stopObjections} from './stop-objections.js'
 
 /**
  * For a replica that a server has on its disk and does not serve; null if there is no remedy, or if the replica is served.
@@ -32,10 +31,7 @@ export function replicaRemedy(
   const [salvage = null] = /vearchctl partitions salvage \d+/.exec(replica.info?.error ?? '') ?? []
   if (salvage !== null) return raft?.leader == null ? salvage : null
   const [, files = null] = /may have (\d+) files open.*LimitNOFILE/.exec(replica.info?.error ?? '') ?? []
-  if (files !== null) {
-    const isForced = stopObjections(snapshot, [replica.node]).length > 0
-    return raisedFileLimit(replica.node, Number(files), snapshot, {isForced})
-  }
+  if (files !== null) return raisedFileLimit(replica.node, Number(files), snapshot)
   return awaitsRestart(replica) ? restartCommand(replica.node, snapshot) : null
 }
 

@@ -66,6 +66,11 @@ export function restartCommand(
   return on(machine, command)
 }
 
+/** As `restartCommand`, and forced if anything speaks against stopping the server. */
+export function neededRestart(id: NodeId, snapshot: ClusterSnapshot): string {
+  return restartCommand(id, snapshot, {isForced: stopObjections(snapshot, [id]).length > 0})
+}
+
 /** As in the systemd unit of the packages. */
 const openFilesMin = 65_536
 
@@ -73,13 +78,8 @@ const openFilesMin = 65_536
  * The command that restarts a server with a higher limit of open files than `limit`: that of its systemd unit, or of the shell that
  * starts it.
  */
-export function raisedFileLimit(
-  id: NodeId,
-  limit: number,
-  snapshot: Pick<ClusterSnapshot, 'metadata'>,
-  options: {readonly isForced: boolean},
-): string {
-  const restart = restartCommand(id, snapshot, options)
+export function raisedFileLimit(id: NodeId, limit: number, snapshot: ClusterSnapshot): string {
+  const restart = neededRestart(id, snapshot)
   const files = Math.max(openFilesMin, 2 * limit)
   const {unit} = snapshot.metadata.startedServers.get(id)?.value ?? {}
   // A shell that may not have as many may still have more than before, and the server takes what it gets.

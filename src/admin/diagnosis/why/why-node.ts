@@ -168,15 +168,13 @@ function nodeStateMessage(state: LiveNodeState, snapshot: ClusterSnapshot, node:
   const detail = answer?.answered === false ? answer.noAnswer.detail : ''
   switch (state) {
     case 'up':
-      return say('why.node.up', {node})
     case 'damaged':
-      return say('why.node.damaged', {node})
+    case 'impostor':
+      return say(`why.node.${state}`, {node})
     case 'leased':
       return asOf === null ? say('why.node.leased', {node}) : say('why.node.leasedAt', {node, at: asOf})
     case 'silent':
       return asOf === null ? say('why.node.silent', {node, detail}) : say('why.node.silentSince', {node, detail})
-    case 'impostor':
-      return say('why.node.impostor', {node})
     case 'ghost':
     case 'stopped':
       return say('why.node.ghost', {node})

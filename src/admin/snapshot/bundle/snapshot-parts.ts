@@ -4,6 +4,7 @@
  */
 
 import type {NodeId} from '../../../entity/ids.js'
+import {addTo} from '../../../entity/maps.js'
 import type {PartitionInfo, ServerStats} from '../../../entity/report.js'
 import {backupRecord} from '../../../meta/offline/meta-backup.js'
 import type {Difference, Parts, Sample, SampledState} from '../../../meta/offline/samples.js'
@@ -40,7 +41,7 @@ export function bundledIn({sample, parts}: SampledState): Bundled {
   const infos = new Map<string, PartitionInfo[]>()
   for (const [name, info] of parts) {
     const [, node] = /^partition (\d+) \d+$/.exec(name) ?? []
-    if (node !== undefined) infos.set(node, [...(infos.get(node) ?? []), info as PartitionInfo])
+    if (node !== undefined) addTo(infos, node, info as PartitionInfo)
   }
   const nodes: [NodeId, StoredAnswer<NodeReport>][] = []
   for (const [name, part] of parts) {

@@ -11,7 +11,7 @@ import {ReplicaState, sameNodes} from '../../../entity/partition.js'
 import type {PartitionInfo} from '../../../entity/report.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
-import {intendedReplicas, type ObservedPartition, votingReplicas} from '../observed-partition.js'
+import {electedLeader, intendedReplicas, type ObservedPartition, votingReplicas} from '../observed-partition.js'
 import {isOvertaken} from '../overtaken-records.js'
 import {
   damagedSpaceOf,
@@ -103,7 +103,7 @@ function stateOf(observed: ObservedPartition, contact: ContactWith, lagMax: numb
   }
   // A leader that has lost its quorum may still be recorded, and may not have noticed yet.
   if (others.length === 0 && dead.length * 2 >= replicas.length) return ['leaderless', say('state.noMajority', {dead})]
-  const leader = leaderIn(observed)
+  const leader = electedLeader(observed)
   if (leader === null && raft === null && record === null) return ['mismatch', say('state.unregistered')]
   if (leader === null) {
     const away = replicas.filter((node) => isDown(node) || contact(node) === 'unreachable')
@@ -124,13 +124,9 @@ function membersIn(observed: ObservedPartition): readonly NodeId[] {
   return record?.value.replicas?.length ? record.value.replicas : intendedReplicas(observed)
 }
 
-function leaderIn({raft, record}: ObservedPartition): NodeId | null {
-  return raft === null ? record?.value.leader_name || null : raft.leader
-}
-
 /** The server that leads now. The recorded leader is not shown if it was asked and is down. */
 export function presentLeader(observed: ObservedPartition, snapshot: ClusterSnapshot): NodeId | null {
-  const leader = leaderIn(observed)
+  const leader = electedLeader(observed)
   if (leader === null || observed.isRemoved || openingError(leader, observed) !== null) return null
   return absenceOf(leader, snapshot) !== null && contactWith(leader, snapshot) === 'down' ? null : leader
 }
@@ -234,7 +230,7 @@ const uncertain: ReadonlySet<Contact> = new Set(['notAsked', 'late'])
  */
 function isWritable(observed: ObservedPartition, contact: ContactWith): boolean | null {
   const {listing, record, broken} = observed
-  const leader = leaderIn(observed)
+  const leader = electedLeader(observed)
   if (listing === null || (record === null && broken === null) || record?.value.resourceExhausted === true) return false
   const contacts = membersIn(observed).map(contact)
   const up = contacts.filter((state) => state === 'up').length
