@@ -189,7 +189,8 @@ export async function* backupFaults(
   }
 }
 
-function damageOnly(thrown: unknown): CodedError {
+/** For `catch`: returns DATA_CORRUPT, and throws all other errors. */
+export function damageOnly(thrown: unknown): CodedError {
   if (thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT') return thrown
   throw thrown
 }

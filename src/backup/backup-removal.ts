@@ -8,7 +8,7 @@
  * The record goes first and the other objects of the version last, so the same request completes one that was interrupted.
  */
 import {CodedError, toCodedError} from '../errors/coded-error.js'
-import {blockSizesOf, readListedBackup} from './backup-catalogue.js'
+import {blockSizesOf, damageOnly, readListedBackup} from './backup-catalogue.js'
 import {type BackupName, blocksOf, indexKey, isVersion, recordKey, versionPrefix, versionsOf} from './backup-layout.js'
 import type {ObjectStore} from './object-calls.js'
 import {indexedVersions, listedVersions, writeIndex} from './version-index.js'
@@ -121,8 +121,7 @@ async function blocksOrDamage(store: ObjectStore, name: BackupName): Promise<Ite
     const backup = await readListedBackup(store, name)
     return backup === null ? null : (await blockSizesOf(store, name, backup.partitions)).keys()
   } catch (thrown) {
-    if (thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT') return thrown
-    throw thrown
+    return damageOnly(thrown)
   }
 }
 

@@ -8,17 +8,13 @@ import type {ObjectStore} from './object-calls.js'
 
 /** Objects as files below a directory. Several servers may write the same one at the same time. */
 export class DirectoryStore implements ObjectStore {
-  readonly #root: string
+  readonly place: string
 
   constructor(
     {path}: DirectoryStorage,
     private readonly env: Pick<Env, 'disk' | 'random'>,
   ) {
-    this.#root = path
-  }
-
-  get place(): string {
-    return this.#root
+    this.place = path
   }
 
   read(key: string): Promise<Uint8Array | null> {
@@ -85,7 +81,7 @@ export class DirectoryStore implements ObjectStore {
   }
 
   #path(key: string): string {
-    return join(this.#root, key)
+    return join(this.place, key)
   }
 
   async #run<T>(task: () => Promise<T>): Promise<T> {
@@ -95,8 +91,8 @@ export class DirectoryStore implements ObjectStore {
       if (thrown instanceof CodedError) throw thrown
       const {code = '', message} = thrown as NodeJS.ErrnoException
       if (['EACCES', 'EPERM', 'EROFS', 'ENOTDIR'].includes(code))
-        throw paramError(`the directory ${this.#root} cannot be used for backups: ${message}`, {cause: thrown})
-      throw new CodedError('SERVICE_UNAVAILABLE', `${this.#root}: ${message}`, {retryable: true, cause: thrown})
+        throw paramError(`the directory ${this.place} cannot be used for backups: ${message}`, {cause: thrown})
+      throw new CodedError('SERVICE_UNAVAILABLE', `${this.place}: ${message}`, {retryable: true, cause: thrown})
     }
   }
 }

@@ -17,9 +17,8 @@ export async function storeFiles(
   blocks: BlockStore,
   options: BlockWrite & {readonly onStored: (bytes: number) => void},
 ): Promise<StoredFile[]> {
-  const inFlight = new InFlight()
   const files: StoredFile[] = []
-  try {
+  await InFlight.during(async (inFlight) => {
     for (const path of await disk.files(directory)) {
       const file = await disk.open(join(directory, path), {readOnly: true})
       const stored: string[] = []
@@ -45,10 +44,7 @@ export async function storeFiles(
       }
       files.push({path, bytes, crc, blocks: stored})
     }
-  } finally {
-    await inFlight.end()
-  }
-  inFlight.check()
+  })
   return files
 }
 
@@ -63,16 +59,12 @@ export async function assertStored(
   sizes: ReadonlyMap<string, number | null>,
   signal: AbortSignal,
 ): Promise<void> {
-  const inFlight = new InFlight()
-  try {
+  await InFlight.during(async (inFlight) => {
     for (const [sha256, bytes] of sizes) {
       await inFlight.room()
       if (bytes !== null) inFlight.add(() => blocks.assertSize(sha256, bytes, signal))
     }
-  } finally {
-    await inFlight.end()
-  }
-  inFlight.check()
+  })
 }
 
 /** Writes the files below `directory`. Errors: DATA_CORRUPT if a block is missing or has changed. */
@@ -82,8 +74,7 @@ export async function writeFiles(
   blocks: BlockStore,
   {files, signal}: {readonly files: readonly StoredFile[]; readonly signal: AbortSignal},
 ): Promise<void> {
-  const inFlight = new InFlight()
-  try {
+  await InFlight.during(async (inFlight) => {
     for (const {path, blocks: stored} of files) {
       const target = inside(directory, path)
       await disk.makeDirectory(dirname(target))
@@ -97,10 +88,7 @@ export async function writeFiles(
         })
       }
     }
-  } finally {
-    await inFlight.end()
-  }
-  inFlight.check()
+  })
 }
 
 /** A record of a backup may only name files below the directory. */
@@ -115,28 +103,33 @@ class InFlight {
   readonly #running = new Set<Promise<void>>()
   #failure: {readonly thrown: unknown} | null = null
 
+  /** Runs `work`, and waits for the tasks that it has added, even if it fails. Throws its error, or else the first of a task. */
+  static async during(work: (inFlight: InFlight) => Promise<void>): Promise<void> {
+    const inFlight = new InFlight()
+    try {
+      await work(inFlight)
+    } finally {
+      await Promise.all(inFlight.#running)
+    }
+    inFlight.#check()
+  }
+
   /** Resolves when another task may begin. Throws the first failure. */
   async room(): Promise<void> {
     while (this.#running.size >= inFlightMax) await Promise.race(this.#running)
-    this.check()
+    this.#check()
   }
 
   add(task: () => Promise<void>): void {
     const running = task()
-      .catch((thrown: unknown) => this.fail(thrown))
+      .catch((thrown: unknown) => {
+        this.#failure ??= {thrown}
+      })
       .finally(() => this.#running.delete(running))
     this.#running.add(running)
   }
 
-  fail(thrown: unknown): void {
-    this.#failure ??= {thrown}
-  }
-
-  check(): void {
+  #check(): void {
     if (this.#failure !== null) throw this.#failure.thrown
-  }
-
-  async end(): Promise<void> {
-    await Promise.all(this.#running)
   }
 }

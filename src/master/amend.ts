@@ -6,6 +6,9 @@ import type {CallOptions, MetaStore, Transaction} from '../meta/store.js'
 /** After this many conflicts, the cause is something other than concurrent writers. */
 const attemptsMax = 64
 
+/** Conditions and operations that become part of a larger transaction. */
+export type ConditionalWrite = Required<Pick<Transaction, 'compare' | 'then'>>
+
 /** A conditional write, and the result of the amendment. */
 export interface Amendment<T> {
   /** Null when there is nothing to change. */

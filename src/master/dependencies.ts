@@ -3,12 +3,12 @@ import type {Db} from '../entity/db.js'
 import {dbId, type NodeId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Server} from '../entity/server.js'
-import type {Space} from '../entity/space.js'
+import {isBeingCreated, type Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
 import type {NodePlace} from '../env/net/introduction.js'
 import type {Random} from '../env/random.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, paramError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
 import type {MetaRepository, Stored} from '../meta/repository.js'
 import type {CallOptions} from '../meta/store.js'
@@ -50,16 +50,22 @@ export async function findDb({repository}: Dependencies, nameOrId: string, optio
   return db
 }
 
-/** Throws SPACE_NOT_EXIST. */
+/** A db that is given as text is looked up first (`findDb`). Throws SPACE_NOT_EXIST. */
 export async function findSpace(
   dependencies: Dependencies,
-  db: Stored<Db>,
+  inDb: Stored<Db> | string,
   name: string,
   options: CallOptions,
 ): Promise<Stored<Space>> {
+  const db = typeof inDb === 'string' ? await findDb(dependencies, inDb, options) : inDb
   const space = await spaceOrNull(dependencies, db.value, name, options)
   if (space === null) throw new CodedError('SPACE_NOT_EXIST', `db:[${db.value.name}] space:[${name}]`)
   return space
+}
+
+/** Throws a retryable error while the space is being created. */
+export function requireCreated(space: Space): void {
+  if (isBeingCreated(space)) throw paramError(`space:[${space.name}] is being created`, {retryable: true})
 }
 
 /** Looks the id up in the view, which nearly always has it. Only a miss costs a scan of the db's spaces. */
@@ -102,4 +108,9 @@ export function liveServer({view}: Dependencies, node: NodeId): Server {
 /** Read from the store, which the view may lag behind. */
 export async function liveServers({repository}: Dependencies, call: Call): Promise<Server[]> {
   return (await repository.servers(call)).items.map(({value}) => value)
+}
+
+/** The wall time as records have it: whole seconds since the epoch. */
+export function wallSeconds(clock: Pick<Clock, 'wallMs'>): number {
+  return Math.floor(clock.wallMs() / 1_000)
 }

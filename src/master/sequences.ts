@@ -4,6 +4,7 @@
  */
 import type {HighestIds} from '../meta/highest-ids.js'
 import type {SequenceName} from '../meta/keys.js'
+import {absent, unchanged} from '../meta/repository.js'
 import {requireLastId} from '../meta/sequence.js'
 import type {CallOptions, Compare, Operation} from '../meta/store.js'
 import {idsOnServers, idsTimeoutMs, type ServerIds} from '../rpc/ids-on-servers.js'
@@ -37,12 +38,11 @@ export async function nextIds(
   const key = repository.keys.sequence(sequence)
   const kv = await repository.store.get(key, options)
   const stored = requireLastId(key, kv)
-  const modRevision = kv?.modRevision ?? 0
-  await view.whenAtLeast(modRevision, options.signal)
+  await view.whenAtLeast(kv?.modRevision ?? 0, options.signal)
   const last = Math.max(stored, view.highestIds[sequence], held[sequence])
   return {
     first: last + 1,
-    compare: [kv === null ? {key, target: 'version', equals: 0} : {key, target: 'modRevision', equals: modRevision}],
+    compare: [kv === null ? absent(key) : unchanged(kv)],
     put: {type: 'put', key, value: String(last + count)},
   }
 }

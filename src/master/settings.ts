@@ -14,7 +14,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, unchanged} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
 import {type Call, type Dependencies, findDb, findSpace, liveServer} from './dependencies.js'
-import {callServer, onEach} from './servers/partition-servers.js'
+import {callServer, everyReplica, onEach} from './servers/partition-servers.js'
 
 export interface ResourceLimit {
   /** Accepted without effect, as in Vearch. */
@@ -65,8 +65,7 @@ export class Settings {
 
   async spaceConfig(dbName: string, spaceName: string, call: Call): Promise<SpaceConfig> {
     const {repository} = this.dependencies
-    const db = await findDb(this.dependencies, dbName, call)
-    const {id, db_id} = (await findSpace(this.dependencies, db, spaceName, call)).value
+    const {id, db_id} = (await findSpace(this.dependencies, dbName, spaceName, call)).value
     return {id, db_id, ...unusedSettings, ...(await repository.spaceConfig(db_id, id, call))?.value}
   }
 
@@ -125,14 +124,12 @@ export class Settings {
   }
 
   async #onReplicas(spaces: readonly Space[], work: (id: PartitionId, server: Server) => Promise<unknown>) {
-    const replicas = spaces.flatMap(({partitions}) =>
-      partitions.flatMap(({id, replicas: nodes = []}) => nodes.map((node) => ({id, node}))),
-    )
+    const replicas = everyReplica(spaces.flatMap(({partitions}) => partitions))
     const outcomes = await onEach(replicas, ({id, node}) => work(id, liveServer(this.dependencies, node)))
     const failures = new Map<NodeId, CodedError>()
-    for (const [at, {node}] of replicas.entries()) {
-      const outcome = outcomes[at]
-      if (outcome?.ok === false && !failures.has(node)) failures.set(node, outcome.error)
+    for (const outcome of outcomes) {
+      const {node} = outcome.item
+      if (!outcome.ok && !failures.has(node)) failures.set(node, outcome.error)
     }
     return {failures, isAnyDone: outcomes.some(({ok}) => ok)}
   }

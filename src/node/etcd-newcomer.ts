@@ -88,7 +88,7 @@ async function addLearner(env: NewcomerEnv, etcd: EtcdMaintenance, peerUrl: stri
 /** A member can only join with the list of exactly those that there are. Members that have yet to start have no name. */
 function listed(members: readonly EtcdMember[], own: string, {name: ownName}: EtcdSpec): EtcdSpec['initialCluster'] {
   return members.flatMap(({id, name, peerUrls}) =>
-    peerUrls.map((peerUrl) => ({name: id === own ? ownName : name === '' ? id : name, peerUrl})),
+    peerUrls.map((peerUrl) => ({name: id === own ? ownName : name || id, peerUrl})),
   )
 }
 

@@ -7,6 +7,7 @@ import {backupFaultKinds, scheduleFaults} from '../entity/backup-schedule.js'
 import {isInGrace} from '../entity/deletion.js'
 import type {DbId, NodeId} from '../entity/ids.js'
 import {partitionChangeUnderWay} from '../entity/partition-change.js'
+import {isUnderWay} from '../entity/replica-change.js'
 import {isCurrent, type RollingRestart} from '../entity/routine.js'
 import {isExpiring} from '../entity/user.js'
 import type {Clock} from '../env/clock.js'
@@ -120,7 +121,7 @@ export function masterMetrics(
     const led = [...partitions.values()].filter(({leader_name}) => servers.has(leader_name as NodeId)).length
     sample('vearch_partitions', led, {leader: 'up'})
     sample('vearch_partitions', partitions.size - led, {leader: 'down'})
-    const running = [...replicaChanges.values()].filter(({state}) => state === 'running' || state === 'cancelling')
+    const running = [...replicaChanges.values()].filter(isUnderWay)
     sample('vearch_replica_changes', running.length, {})
     const [oldest] = running.toSorted((a, b) => a.since - b.since)
     const age = oldest === undefined ? 0 : Math.max(0, clock.wallMs() / 1_000 - oldest.since)

@@ -164,7 +164,8 @@ export class Users {
 }
 
 function replacingUser(stored: Stored<User>, change: Partial<User>): Amendment<Omit<User, 'password'>> {
-  const user = withoutOldPassword({...stored.value, ...change})
+  // Vearch leaves the old password in the record after a change. The next change here removes it.
+  const {old_password: _old, ...user}: User & {readonly old_password?: string} = {...stored.value, ...change}
   const {password: _, secret_hash: __, ...result} = user
   return {...replacing(stored, user), result}
 }
@@ -175,12 +176,6 @@ function isRoot(name: string): boolean {
 
 function listed({name, secret_hash, password: _, role_name: __, ...key}: User, role: Role | null): UserRole {
   return secret_hash === undefined ? {name, role} : {name, role, api_key: key}
-}
-
-/** Vearch leaves the old password in the record after a change. The next change here removes it. */
-function withoutOldPassword<T extends User>(user: T): T {
-  const {old_password: _, ...rest} = user as T & {readonly old_password?: string}
-  return rest as unknown as T
 }
 
 /** Users and roles as they are stored now, so that a change takes effect with the next request. */

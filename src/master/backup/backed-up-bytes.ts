@@ -3,7 +3,7 @@
 import {nodeId, type PartitionId} from '../../entity/ids.js'
 import {groupBy} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
-import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import type {Call, Dependencies} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
 import type {RunningTask} from './backup-tasks.js'
 
@@ -46,9 +46,8 @@ export class BackedUpBytes {
       const {partitions} = this.dependencies.view
       const byLeader = groupBy(this.#left, (id) => nodeId(partitions.get(id)?.leader_name ?? 0))
       await onEach([...byLeader], async ([node, partitionIds]) => {
-        const server = liveServer(this.dependencies, node)
         const request = {partitionIds, detail: false}
-        const answer = await callServer(this.dependencies, server, 'partitionInfo', request, call, reportTimeoutMs)
+        const answer = await callServer(this.dependencies, node, 'partitionInfo', request, call, reportTimeoutMs)
         for (const {pid, size = 0, backup_bytes: stored = 0} of answer.partitions) {
           if (this.#left.has(pid)) this.#sizes.set(pid, {total: Math.max(size, stored), stored})
         }

@@ -12,7 +12,7 @@ import {errorCodes} from '../../errors/codes.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import type {Operation} from '../../meta/store.js'
 import {amend, asRead} from '../amend.js'
-import {type Call, type Dependencies, ownCall} from '../dependencies.js'
+import {type Call, type Dependencies, ownCall, wallSeconds} from '../dependencies.js'
 import type {MasterSession} from '../session.js'
 import type {Background} from '../tasks/background.js'
 import {persistently} from '../tasks/persistently.js'
@@ -82,7 +82,7 @@ export class BackupTasks {
         if ((await repository.store.get(lock, options)) !== null)
           throw beingRemoved(subject.db_name, subject.space_name)
       }
-      const now = Math.floor(this.dependencies.clock.wallMs() / 1_000)
+      const now = wallSeconds(this.dependencies.clock)
       const progress = {status: 'running', total_tasks: 0, completed_tasks: 0, began: now, changed: now} as const
       const task: BackupTask = {...subject, ...progress, claim, completed: known?.value.completed ?? []}
       const claimed = {type: 'put', key: claim, value: `${subject.db_name}/${subject.space_name}`, lease} as const
@@ -322,7 +322,7 @@ export class RunningTask {
   /** Has no effect if another task has replaced this one, which can happen after the master had lost its lease. */
   async #change(change: (task: BackupTask) => BackupTask, more: readonly Operation[] = []): Promise<void> {
     const {repository, clock} = this.dependencies
-    const changed = Math.floor(clock.wallMs() / 1_000)
+    const changed = wallSeconds(clock)
     await amend(repository.store, writing, async () => {
       const stored = await repository.record<BackupTask>(this.key, writing)
       if (stored === null || stored.value.claim !== this.claim) return {transaction: null, result: undefined}

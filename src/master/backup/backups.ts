@@ -17,7 +17,7 @@ import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace, requireCreated} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 import {persistently} from '../tasks/persistently.js'
@@ -61,7 +61,7 @@ export class Backups {
   async begin(dbName: string, spaceName: string, request: BackupRequest, call: Call): Promise<BegunBackup> {
     const db = await findDb(this.dependencies, dbName, call)
     const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
-    if (isBeingCreated(space)) throw paramError(`space:[${spaceName}] is being created`, {retryable: true})
+    requireCreated(space)
     const store = openObjectStore(request.storage, this.env)
     const source = {cluster: this.cluster, db: db.value.name, space: space.name}
     const name = {...source, version: await this.#newVersion(store, source, request.version)}

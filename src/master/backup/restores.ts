@@ -16,7 +16,7 @@ import type {Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
 import type {Env} from '../../env/env.js'
 import {CodedError, paramError, refused} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, findDb, liveServer, spaceOrNull} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, spaceOrNull} from '../dependencies.js'
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
 import type {SpaceContent, SpaceCreation} from '../spaces/space-creation.js'
@@ -131,7 +131,7 @@ export class Restores {
             this.dependencies,
             {what: `partition ${partition.id} on node ${node}`, waits: task.waits},
             own,
-            () => callServer(this.dependencies, liveServer(this.dependencies, node), 'restorePartition', request, own),
+            () => callServer(this.dependencies, node, 'restorePartition', request, own),
           )
           if (at !== undefined && !replaysLog)
             throw refused(`node ${node} runs an earlier version, which can not restore to a time`)

@@ -14,7 +14,7 @@ import {isSameSpace, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import type {Pool} from '../../env/tasks/pool.js'
 import {CodedError, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, ownCall} from '../dependencies.js'
+import {type Call, type Dependencies, ownCall, wallSeconds} from '../dependencies.js'
 import {type Backups, versionAt} from './backups.js'
 import {ShippedLog} from './shipped-log.js'
 
@@ -170,6 +170,6 @@ export class ScheduledSpace {
   }
 
   get #now(): number {
-    return Math.floor(this.parts.env.clock.wallMs() / 1_000)
+    return wallSeconds(this.parts.env.clock)
   }
 }

@@ -36,9 +36,16 @@ import {identityOf, type PartitionChange, type PartitionChangeState, type Space}
 import {CodedError} from '../../errors/coded-error.js'
 import type {ErrorName} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import type {Operation, Transaction} from '../../meta/store.js'
-import {addressOf, type Call, type Dependencies, liveServer} from '../dependencies.js'
-import {type CallOutcome, callLeader, callServer, onEach, requireValues} from '../servers/partition-servers.js'
+import type {ConditionalWrite} from '../amend.js'
+import {addressOf, type Call, type Dependencies, liveServer, wallSeconds} from '../dependencies.js'
+import {
+  type CallOutcome,
+  callLeader,
+  callServer,
+  everyReplica,
+  onEach,
+  requireValues,
+} from '../servers/partition-servers.js'
 import type {SpaceRemoval} from '../spaces/space-removal.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 
@@ -110,7 +117,7 @@ export class PartitionChangeSteps {
   async #create(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
     const {dependencies} = this
     const leaderless = () => change.partitions.filter(({id}) => !dependencies.view.partitions.get(id)?.leader_name)
-    const replicas = leaderless().flatMap(({id, replicas: nodes = []}) => nodes.map((node) => ({id, node})))
+    const replicas = everyReplica(leaderless())
     const space = complete(stored.value)
     const created = await onEach(replicas, ({id: partitionId, node}) =>
       callServer(dependencies, node, 'createPartition', {partitionId, space}, call, createTimeoutMs),
@@ -176,12 +183,8 @@ export class PartitionChangeSteps {
     const {clock, log} = this.dependencies
     if (clock.nowMs() - this.#notedAtMs < progressMs) return
     this.#notedAtMs = clock.nowMs()
-    const sum = (of: (copy: (typeof copies)[number]) => number) => copies.reduce((total, copy) => total + of(copy), 0)
-    const [copied, all, changed] = [
-      sum(({docid}) => docid),
-      sum(({nextDocid}) => nextDocid),
-      sum(({waiting}) => waiting),
-    ]
+    const sum = (of: keyof (typeof copies)[number]) => copies.reduce((total, copy) => total + copy[of], 0)
+    const [copied, all, changed] = [sum('docid'), sum('nextDocid'), sum('waiting')]
     log.info('master.partitions.copied', {space: name, id, copied, all, changed})
   }
 
@@ -289,24 +292,19 @@ export class PartitionChangeSteps {
     stored: Stored<Space>,
     after: Space,
     state: 'done' | 'undone',
-    removal: Required<Pick<Transaction, 'compare' | 'then'>>,
+    removal: ConditionalWrite,
     call: Call,
   ): Promise<StepOutcome> {
     const {partition_change: change, version} = stored.value
     if (change === undefined) return Promise.resolve(null)
     const {partition_rule: _, replaces: __, ...rest} = change
-    const ended = Math.floor(this.dependencies.clock.wallMs() / 1_000)
+    const ended = wallSeconds(this.dependencies.clock)
     const partition_change: PartitionChange = {...rest, state, partitions: [], ended}
     return this.#write(stored, {...after, partition_change, version: version + 1}, removal, call)
   }
 
   /** Null if the record is no longer the one that was read. */
-  async #write(
-    stored: Stored<Space>,
-    space: Space,
-    more: {readonly compare: NonNullable<Transaction['compare']>; readonly then: readonly Operation[]},
-    call: Call,
-  ): Promise<StepOutcome> {
+  async #write(stored: Stored<Space>, space: Space, more: ConditionalWrite, call: Call): Promise<StepOutcome> {
     const {succeeded, revision} = await this.dependencies.repository.store.transact(
       {compare: [unchanged(stored), ...more.compare], then: [putRecord(stored.key, space), ...more.then]},
       {signal: call.signal},

@@ -10,20 +10,14 @@ import {type PartitionId, partitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {partitionChangeUnderWay, withPartitions} from '../../entity/partition-change.js'
 import {inOrder, newRangesFault, partitionsTotalMax, rangeParts} from '../../entity/partition-rule.js'
-import {
-  isBeingCreated,
-  type PartitionChange,
-  type PartitionRange,
-  type PartitionRule,
-  type Space,
-} from '../../entity/space.js'
+import type {PartitionChange, PartitionRange, PartitionRule, Space} from '../../entity/space.js'
 import {partitionNumMax} from '../../entity/space-request.js'
 import {CodedError, paramError, refused} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
 import {type Amendment, amend, replacing} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace, requireCreated, wallSeconds} from '../dependencies.js'
 import {nextIds} from '../sequences.js'
 import {type Ability, requireAbility, serversOf} from '../servers/server-abilities.js'
 import type {Deletions} from '../spaces/deleted/deletions.js'
@@ -54,7 +48,7 @@ export function changesPartitions(update: PartitionUpdate): boolean {
 
 /** Throws a retryable error while the space is being created, or its partitions are being changed. */
 export function requireSettled(space: Space): void {
-  if (isBeingCreated(space)) throw paramError(`space:[${space.name}] is being created`, {retryable: true})
+  requireCreated(space)
   if (partitionChangeUnderWay(space) === null) return
   const detail = `the partitions of space:[${space.name}] are being changed by another request`
   throw new CodedError('GUARD_FAILED', detail, {retryable: true})
@@ -229,9 +223,11 @@ export class PartitionChanges {
         resourceExhausted: false,
       }),
     )
-    await this.#requireCurrentServers([...stored.value.partitions, ...made], needs, call)
+    // A server of an earlier version would take writes for a replaced partition, or copy documents to the wrong range.
+    const involved = serversOf({partitions: [...stored.value.partitions, ...made]})
+    await requireAbility(dependencies, involved, {needs, action: 'change partitions'}, call)
     const {partitions} = withPartitions(stored.value, made)
-    const began = Math.floor(dependencies.clock.wallMs() / 1_000)
+    const began = wallSeconds(dependencies.clock)
     const change: PartitionChange = {id: version + 1, state: 'creating', partitions, ...after, began}
     const space: Space = {...stored.value, partition_change: change, version: version + 1}
     const transaction = {
@@ -241,14 +237,9 @@ export class PartitionChanges {
     return {transaction, result: space}
   }
 
-  /** A server of an earlier version would take writes for a replaced partition, or copy documents to the wrong range. */
-  async #requireCurrentServers(partitions: readonly Partition[], needs: Ability, call: Call): Promise<void> {
-    await requireAbility(this.dependencies, serversOf({partitions}), {needs, action: 'change partitions'}, call)
-  }
-
   async #find(dbName: string, name: string, call: Call): Promise<Stored<Space>> {
-    const stored = await findSpace(this.dependencies, await findDb(this.dependencies, dbName, call), name, call)
-    if (isBeingCreated(stored.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
+    const stored = await findSpace(this.dependencies, dbName, name, call)
+    requireCreated(stored.value)
     return stored
   }
 

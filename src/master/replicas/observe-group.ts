@@ -17,7 +17,9 @@ const askTimeoutMs = 2_000
 export type Holding = 'sound' | 'broken' | 'none'
 
 export interface GroupAnswers {
+  /** Among the servers that report that they lead, the one with the newest term. */
   readonly leader: ReplicaReport | null
+  /** Only for servers that answered. */
   readonly holdings: ReadonlyMap<NodeId, Holding>
 }
 
@@ -37,13 +39,15 @@ export async function observeGroup(
   )
   const holdings = new Map<NodeId, Holding>()
   let leader: ReplicaReport | null = null
-  for (const [position, {name}] of servers.entries()) {
-    const outcome = outcomes[position]
-    if (outcome === undefined || (!outcome.ok && unreachable.has(outcome.error.errorName))) continue
-    holdings.set(name, outcome.ok ? 'sound' : outcome.error.errorName === 'PARTITION_NOT_EXIST' ? 'none' : 'broken')
-    if (!outcome.ok) continue
-    const {value: report} = outcome
-    if (report.leader === name && report.term > (leader?.term ?? 0)) leader = report
+  for (const outcome of outcomes) {
+    const {name} = outcome.item
+    if (outcome.ok) {
+      const {value: report} = outcome
+      holdings.set(name, 'sound')
+      if (report.leader === name && report.term > (leader?.term ?? 0)) leader = report
+    } else if (!unreachable.has(outcome.error.errorName)) {
+      holdings.set(name, outcome.error.errorName === 'PARTITION_NOT_EXIST' ? 'none' : 'broken')
+    }
   }
   return {leader, holdings}
 }

@@ -17,14 +17,10 @@ import type {ReplicaChange} from '../../entity/replica-change.js'
 import type {JoinPoint} from '../../raft/join-point.js'
 import {isJoint, type MemberChange, type Membership} from '../../raft/membership.js'
 import type {ReplicaReport} from '../../rpc/ps-messages.js'
-import type {Holding} from './observe-group.js'
+import type {GroupAnswers} from './observe-group.js'
 
 /** The observed state of a partition's group. */
-export interface ObservedGroup {
-  /** Among the servers that report that they lead, the one with the newest term. */
-  readonly leader: ReplicaReport | null
-  /** Only for servers that answered. */
-  readonly holdings: ReadonlyMap<NodeId, Holding>
+export interface ObservedGroup extends GroupAnswers {
   readonly isAlive: (node: NodeId) => boolean
   /** Whether the node failed so long ago that its replicas are to be rebuilt elsewhere. */
   readonly isLost: (node: NodeId) => boolean

@@ -8,12 +8,11 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {identityOf, type Space} from '../../entity/space.js'
-import type {Clock} from '../../env/clock.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import {amend} from '../amend.js'
-import {type Call, type Dependencies, liveServer} from '../dependencies.js'
+import {amend, replacing} from '../amend.js'
+import {type Call, type Dependencies, liveServer, wallSeconds} from '../dependencies.js'
 import {callLeader, callServer} from '../servers/partition-servers.js'
 import {laterThan} from '../servers/registration.js'
 import type {LeaderElectedTask} from '../tasks/leader-elected-task.js'
@@ -223,7 +222,7 @@ export class ReplicaChangeRunner {
     if (!isNew && (waits_for === change.waits_for || clock.nowMs() - notedAtMs < progressMs)) return
     this.#notedAtMs.set(partition, clock.nowMs())
     if (isNew) log.info('master.change.step', {partition, change: change.id, add, remove, step})
-    await this.#write(change, {step, waits_for, ...(isNew ? {since: seconds(clock)} : {})}, call)
+    await this.#write(change, {step, waits_for, ...(isNew ? {since: wallSeconds(clock)} : {})}, call)
   }
 
   async #cancel(change: ReplicaChange, why: string, call: Call): Promise<void> {
@@ -239,7 +238,7 @@ export class ReplicaChangeRunner {
     const {clock, log} = this.parts.dependencies
     const {partition_id: partition, add, remove, reason} = change
     this.#notedAtMs.delete(partition)
-    const ended = seconds(clock)
+    const ended = wallSeconds(clock)
     const why = error === undefined ? {} : {error: {code: error.code, msg: error.message}}
     await this.#write(change, {state, step: 'end', waits_for: '', since: ended, ended, ...why}, call)
     log.info('master.change.ended', {partition, change: change.id, add, remove, reason, state, error: error?.message})
@@ -251,14 +250,9 @@ export class ReplicaChangeRunner {
     await amend(repository.store, call, async () => {
       const stored = await repository.replicaChange(change.partition_id, call)
       if (stored === null || stored.value.id !== change.id || !isUnderWay(stored.value)) {
-        return {transaction: null, result: undefined}
+        return {transaction: null, result: null}
       }
-      const then = [putRecord(stored.key, {...stored.value, ...update})]
-      return {transaction: {compare: [unchanged(stored)], then}, result: undefined}
+      return replacing(stored, {...stored.value, ...update})
     })
   }
-}
-
-function seconds(clock: Pick<Clock, 'wallMs'>): number {
-  return Math.floor(clock.wallMs() / 1_000)
 }

@@ -6,13 +6,13 @@
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {type ChangeReason, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
-import {identityOf, isBeingCreated, type Space} from '../../entity/space.js'
+import {identityOf, type Space} from '../../entity/space.js'
 import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {type ErrorName, errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
 import {amend, asRead, replacing} from '../amend.js'
-import {type Call, type Dependencies, whenServersSeen} from '../dependencies.js'
+import {type Call, type Dependencies, requireCreated, wallSeconds, whenServersSeen} from '../dependencies.js'
 import {callLeader, onEach, requireValues} from '../servers/partition-servers.js'
 import {type AntiAffinity, eligibilityOf, labelsOf} from '../spaces/placement.js'
 import {observeGroup} from './observe-group.js'
@@ -168,7 +168,7 @@ export class ReplicaChanges {
     const {dependencies} = this
     const {view, repository} = dependencies
     const {space, partition} = await this.#find(wanted.partition, call)
-    if (isBeingCreated(space.value)) throw paramError(`space:[${space.value.name}] is being created`, {retryable: true})
+    requireCreated(space.value)
     const {leader, holdings} = await observeGroup(
       dependencies,
       space.value,
@@ -199,7 +199,7 @@ export class ReplicaChanges {
       const known = await repository.replicaChange(id, call)
       if (known !== null && isUnderWay(known.value))
         throw refused(`a replica change of partition:[${id}] is already running (${known.value.reason})`)
-      const began = Math.floor(clock.wallMs() / 1_000)
+      const began = wallSeconds(clock)
       const change: ReplicaChange = {
         id: (known?.value.id ?? 0) + 1,
         partition_id: id,

@@ -38,7 +38,7 @@ export function changeFault(wanted: WantedChange, observed: ObservedReplicas): C
   const {voters, servers, known} = observed
   const of = `partition:[${partition}]`
   if (known !== null && isUnderWay(known)) {
-    return guard(
+    return refused(
       `${of}: a replica change is already running (${known.reason}, ${known.step}); ` +
         `wait for it, or cancel it with DELETE /schedule/replica_changes/${partition}`,
     )
@@ -55,15 +55,15 @@ export function changeFault(wanted: WantedChange, observed: ObservedReplicas): C
     return new CodedError('PARTITION_SERVER_NOT_EXIST', `node:[${add}] is down`)
   }
   if (add !== undefined && servers.get(add)?.deleted_file !== undefined) {
-    return guard(`node:[${add}] takes no replicas, because its files were deleted while it was running`)
+    return refused(`node:[${add}] takes no replicas, because its files were deleted while it was running`)
   }
   const after = [...voters.filter((node) => node !== remove), ...(add === undefined ? [] : [add])]
-  if (after.length === 0) return guard(`${of}: the last replica is on node:[${remove}]; first add another one`)
+  if (after.length === 0) return refused(`${of}: the last replica is on node:[${remove}]; first add another one`)
   // The new member is not counted as unreachable, because it becomes a voter only after it has caught up.
   const unreachable = after.filter((node) => node !== add && observed.holdings.get(node) !== 'sound')
   if (!hasMajority(after, (node) => !unreachable.includes(node))) {
     const what = `${of}: nodes [${unreachable}] do not respond, so the replicas on nodes [${after}] would have no majority`
-    return guard(`${what}; start these nodes, or first add a replica`)
+    return refused(`${what}; start these nodes, or first add a replica`)
   }
   return add === undefined || wanted.force === true ? null : misplaced(add, after, observed, of)
 }
@@ -72,7 +72,7 @@ function misplaced(add: NodeId, after: readonly NodeId[], observed: ObservedRepl
   const server = observed.servers.get(add)
   if (server === undefined) return null
   if (eligibleServers([server], observed.pool).length === 0) {
-    return guard(
+    return refused(
       `${of}: node:[${add}] does not accept replicas of this space (check resource_name, private, the servers of the database, and cordon)`,
     )
   }
@@ -80,9 +80,5 @@ function misplaced(add: NodeId, after: readonly NodeId[], observed: ObservedRepl
   const alike = after.find((node) => node !== add && label !== '' && observed.labelOf(node) === label)
   return alike === undefined
     ? null
-    : guard(`${of}: node:[${add}] has the same host, rack or zone as node:[${alike}] (${label})`)
-}
-
-function guard(detail: string): CodedError {
-  return refused(detail)
+    : refused(`${of}: node:[${add}] has the same host, rack or zone as node:[${alike}] (${label})`)
 }

@@ -4,8 +4,7 @@ import type {NodeId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, paramError, refused} from '../../errors/coded-error.js'
-import {putRecord, unchanged} from '../../meta/repository.js'
-import {amend} from '../amend.js'
+import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
 import {type AntiAffinity, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
@@ -86,11 +85,10 @@ export class ReplicaNumbers {
     await amend(repository.store, call, async () => {
       const stored = await repository.space(db_id, id, call)
       if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
-      if (stored.value.replica_num === goal) return {transaction: null, result: undefined}
+      if (stored.value.replica_num === goal) return {transaction: null, result: null}
       const ids = withOtherReplicaCount(stored.value, goal)
       if (ids.length > 0) throw refused(`partitions [${ids}] do not have ${goal} replicas yet; send the request again`)
-      const space: Space = {...stored.value, replica_num: goal, version: stored.value.version + 1}
-      return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, space)]}, result: undefined}
+      return replacing(stored, {...stored.value, replica_num: goal, version: stored.value.version + 1})
     })
   }
 }

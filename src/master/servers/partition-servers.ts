@@ -3,7 +3,7 @@
  * others.
  */
 import {setMaxListeners} from 'node:events'
-import type {NodeId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import type {Server} from '../../entity/server.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
@@ -18,19 +18,19 @@ const leaderHopsMax = 3
 
 export type CallOutcome<T> = {readonly ok: true; readonly value: T} | {readonly ok: false; readonly error: CodedError}
 
-/** Runs `work` on every item, at most `concurrentMax` at once. The outcomes are in the order of the items. */
+/** Runs `work` on every item, at most `concurrentMax` at once. Each outcome has its item, and they are in the order of the items. */
 export async function onEach<Item, T>(
   items: readonly Item[],
   work: (item: Item) => Promise<T>,
-): Promise<readonly CallOutcome<T>[]> {
-  const outcomes = new Array<CallOutcome<T>>(items.length)
+): Promise<readonly (CallOutcome<T> & {readonly item: Item})[]> {
+  const outcomes = new Array<CallOutcome<T> & {readonly item: Item}>(items.length)
   const queue = items.entries()
   const worker = async () => {
     for (const [position, item] of queue) {
       try {
-        outcomes[position] = {ok: true, value: await work(item)}
+        outcomes[position] = {item, ok: true, value: await work(item)}
       } catch (thrown) {
-        outcomes[position] = {ok: false, error: toCodedError(thrown)}
+        outcomes[position] = {item, ok: false, error: toCodedError(thrown)}
       }
     }
   }
@@ -69,6 +69,11 @@ export function requireValues<T>(outcomes: readonly CallOutcome<T>[]): readonly 
 /** Null if there is none. */
 export function firstFailure(outcomes: readonly CallOutcome<unknown>[]): CodedError | null {
   return outcomes.find((outcome) => !outcome.ok)?.error ?? null
+}
+
+/** The partition and the node of each replica, for `onEach`. */
+export function everyReplica(partitions: readonly Partition[]): {readonly id: PartitionId; readonly node: NodeId}[] {
+  return partitions.flatMap(({id, replicas = []}) => replicas.map((node) => ({id, node})))
 }
 
 export function callServer<M extends PsMethod>(

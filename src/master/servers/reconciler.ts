@@ -8,7 +8,7 @@ import type {FailServer, Server, StartedServer} from '../../entity/server.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import type {ViewChange} from '../../meta/live-view.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
-import type {Call, Dependencies} from '../dependencies.js'
+import {type Call, type Dependencies, wallSeconds} from '../dependencies.js'
 import type {MasterSession} from '../session.js'
 import type {SpaceRemoval} from '../spaces/space-removal.js'
 import {RepeatedRounds} from '../tasks/repeated-rounds.js'
@@ -151,7 +151,7 @@ export class Reconciler {
       case 'markFailed': {
         const {node} = action
         const server = await this.#withAddress(action.server, node, call)
-        const record: FailServer = {nodeID: node, time_stamp: Math.floor(clock.wallMs() / 1_000), server}
+        const record: FailServer = {nodeID: node, time_stamp: wallSeconds(clock), server}
         const key = keys.failServer(node)
         const transaction = {compare: [absent(keys.server(node)), absent(key)], then: [putRecord(key, record)]}
         const {succeeded} = await store.transact(transaction, {signal: call.signal})

@@ -109,10 +109,10 @@ export class ServedRequests {
     const outcomes = await onEach(asked, ({ask}) => ask())
     const answers: (ServedBy & {readonly value: T})[] = []
     const errors: (ServedBy & {readonly error: string})[] = []
-    for (const [at, {role, node}] of asked.entries()) {
-      const outcome = outcomes[at]
-      if (outcome?.ok === true) answers.push({role, node, value: outcome.value})
-      else errors.push({role, node, error: outcome?.error.message ?? 'not asked'})
+    for (const outcome of outcomes) {
+      const {role, node} = outcome.item
+      if (outcome.ok) answers.push({role, node, value: outcome.value})
+      else errors.push({role, node, error: outcome.error.message})
     }
     return {answers, ...(errors.length === 0 ? {} : {errors})}
   }

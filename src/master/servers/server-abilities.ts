@@ -26,10 +26,7 @@ export async function requireAbility(
 ): Promise<void> {
   const live = nodes.filter((node) => dependencies.view.servers.has(node))
   const pings = await onEach(live, (node) => callServer(dependencies, node, 'ping', {}, call, reportTimeoutMs))
-  const old = live.filter((_, position) => {
-    const ping = pings[position]
-    return ping?.ok === true && ping.value[needs] !== true
-  })
+  const old = pings.filter((ping) => ping.ok && ping.value[needs] !== true).map(({item}) => item)
   if (old.length === 0) return
   throw refused(`nodes [${old}] run an earlier version, which can not ${action}`, 'update all partition servers first')
 }

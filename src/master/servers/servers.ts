@@ -35,11 +35,10 @@ export class Servers {
     const outcomes = await onEach(wanted, (server) =>
       callServer(this.dependencies, server, 'partitionInfo', {partitionIds: [], detail: false}, call, reportTimeoutMs),
     )
-    const servers = wanted.map((server, position): ServerReport => {
-      const outcome = outcomes[position]
-      if (outcome?.ok === true) return {server, partitions: outcome.value.partitions}
-      return {server, error: outcome?.error.message ?? 'not asked'}
-    })
+    const servers = outcomes.map(
+      (one): ServerReport =>
+        one.ok ? {server: one.item, partitions: one.value.partitions} : {server: one.item, error: one.error.message},
+    )
     return {count: servers.length, servers}
   }
 
@@ -49,14 +48,10 @@ export class Servers {
     const outcomes = await onEach(live, (server) =>
       callServer(this.dependencies, server, 'asideReplicas', {}, call, reportTimeoutMs),
     )
-    const replicas = live.flatMap(({name: node_id}, position) => {
-      const outcome = outcomes[position]
-      return outcome?.ok === true ? outcome.value.replicas.map((replica) => ({node_id, ...replica})) : []
-    })
-    const errors = live.flatMap(({name}, position) => {
-      const outcome = outcomes[position]
-      return outcome?.ok === false ? [`node:[${name}]: ${outcome.error.message}`] : []
-    })
+    const replicas = outcomes.flatMap((one) =>
+      one.ok ? one.value.replicas.map((replica) => ({node_id: one.item.name, ...replica})) : [],
+    )
+    const errors = outcomes.flatMap((one) => (one.ok ? [] : [`node:[${one.item.name}]: ${one.error.message}`]))
     return {count: replicas.length, replicas, ...(errors.length === 0 ? {} : {errors})}
   }
 
@@ -66,12 +61,7 @@ export class Servers {
     const outcomes = await onEach(live, (server) =>
       callServer(this.dependencies, server, 'stats', {}, call, reportTimeoutMs),
     )
-    return live.map((server, position) => {
-      const outcome = outcomes[position]
-      return outcome?.ok === true
-        ? outcome.value
-        : {...noStats, ip: server.ip, err: outcome?.error.message ?? 'not asked'}
-    })
+    return outcomes.map((one) => (one.ok ? one.value : {...noStats, ip: one.item.ip, err: one.error.message}))
   }
 
   /**

@@ -10,8 +10,7 @@ import type {RequestContext} from '../../entity/request.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import type {Transaction} from '../../meta/store.js'
-import {amend, asRead} from '../amend.js'
+import {amend, asRead, type ConditionalWrite} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 
 /** Below etcd's limit of 128 operations in a transaction. */
@@ -65,7 +64,7 @@ export class Aliases {
   }
 
   /** Returns the conditions and operations that update a space's aliases, for the transaction that renames the space. */
-  async renaming(db: Db, space: Space, name: string, call: Call): Promise<AliasChanges> {
+  async renaming(db: Db, space: Space, name: string, call: Call): Promise<ConditionalWrite> {
     const aliases = await this.#of(db, space, call)
     if (aliases.length <= aliasesAtOnceMax) return changesOf(aliases, {space_name: name})
     throw paramError(
@@ -138,9 +137,7 @@ export class Aliases {
   }
 }
 
-type AliasChanges = Required<Pick<Transaction, 'compare' | 'then'>>
-
-function changesOf(aliases: readonly Stored<Alias>[], change: Partial<Alias>): AliasChanges {
+function changesOf(aliases: readonly Stored<Alias>[], change: Partial<Alias>): ConditionalWrite {
   return {
     compare: aliases.map((alias) => unchanged(alias)),
     then: aliases.map(({key, value}) => putRecord(key, {...value, ...change})),

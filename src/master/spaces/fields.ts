@@ -7,7 +7,7 @@
 import type {Space} from '../../entity/space.js'
 import {paramError} from '../../errors/coded-error.js'
 import {amend, replacing} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {type Call, type Dependencies, findSpace} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
 import {requireAbility, serversOf} from '../servers/server-abilities.js'
 import {tellPartitions} from './tell-partitions.js'
@@ -19,7 +19,7 @@ export class SpaceFields {
   async change(dbName: string, name: string, change: (space: Space) => Space | string, call: Call): Promise<Space> {
     const {dependencies} = this
     const decide = async () => {
-      const stored = await findSpace(dependencies, await findDb(dependencies, dbName, call), name, call)
+      const stored = await findSpace(dependencies, dbName, name, call)
       requireSettled(stored.value)
       const space = change(stored.value)
       if (typeof space === 'string') throw paramError(space)

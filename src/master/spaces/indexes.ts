@@ -13,11 +13,17 @@ import type {PartitionInfo} from '../../entity/report.js'
 import {isSameSpace, type Space} from '../../entity/space.js'
 import {spaceProperties} from '../../entity/space-request.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import type {Stored} from '../../meta/repository.js'
 import {amend, replacing} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace, ownCall} from '../dependencies.js'
+import {type Call, type Dependencies, findSpace, ownCall} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
-import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
+import {
+  callLeader,
+  callServer,
+  everyReplica,
+  firstFailure,
+  onEach,
+  reportTimeoutMs,
+} from '../servers/partition-servers.js'
 import {requireServersFor, serversOf} from '../servers/server-abilities.js'
 
 export interface IndexList {
@@ -59,7 +65,7 @@ export class Indexes {
   constructor(private readonly dependencies: Dependencies) {}
 
   async list(dbName: string, spaceName: string, detail: boolean, call: Call): Promise<IndexList> {
-    const {value: space} = await this.#find(dbName, spaceName, call)
+    const {value: space} = await findSpace(this.dependencies, dbName, spaceName, call)
     const listed = {db_name: dbName, space_name: spaceName, indexes: space.indexes ?? []}
     return detail ? {...listed, build_state: await this.#buildState(space, call)} : listed
   }
@@ -91,14 +97,10 @@ export class Indexes {
     })
   }
 
-  async #find(dbName: string, spaceName: string, call: Call): Promise<Stored<Space>> {
-    return findSpace(this.dependencies, await findDb(this.dependencies, dbName, call), spaceName, call)
-  }
-
   async #change(dbName: string, spaceName: string, call: Call, decide: (space: Space) => Change): Promise<Space> {
     let sent: {readonly before: Space; readonly change: Change} | undefined
     const attempt = async () => {
-      const stored = await this.#find(dbName, spaceName, call)
+      const stored = await findSpace(this.dependencies, dbName, spaceName, call)
       requireSettled(stored.value)
       const change = decide(stored.value)
       if ([...change.add, ...change.remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
@@ -140,17 +142,15 @@ export class Indexes {
   }
 
   async #buildState(space: Space, call: Call): Promise<PartitionBuildState[]> {
-    const replicas = space.partitions.flatMap(({id, replicas: nodes = []}) => nodes.map((node) => ({id, node})))
-    const outcomes = await onEach(replicas, ({id, node}) => {
+    const outcomes = await onEach(everyReplica(space.partitions), ({id, node}) => {
       const request = {partitionIds: [id], detail: false}
       return callServer(this.dependencies, node, 'partitionInfo', request, call, reportTimeoutMs)
     })
     const states = new Map(space.partitions.map(({id}): [PartitionId, ReplicaBuildState[]] => [id, []]))
-    for (const [position, {id, node}] of replicas.entries()) {
-      const outcome = outcomes[position]
-      const info = outcome?.ok === true ? outcome.value.partitions[0] : undefined
-      const error = outcome?.ok === false ? outcome.error.message : 'the server does not have the partition'
-      states.get(id)?.push(this.#replicaState(id, node, info ?? error))
+    for (const outcome of outcomes) {
+      const {id, node} = outcome.item
+      const found = outcome.ok ? outcome.value.partitions[0] : outcome.error.message
+      states.get(id)?.push(this.#replicaState(id, node, found ?? 'the server does not have the partition'))
     }
     return [...states].map(([pid, of]) => ({pid, replicas: of}))
   }

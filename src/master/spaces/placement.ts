@@ -7,6 +7,7 @@
  * rotation, so that parallel masters and successive spaces do not all begin with the same server.
  */
 import type {NodeId} from '../../entity/ids.js'
+import {tally} from '../../entity/maps.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import {isUnderWay} from '../../entity/replica-change.js'
 import type {Server} from '../../entity/server.js'
@@ -122,16 +123,12 @@ export function replicasPerServer({
   spaces,
   replicaChanges,
 }: Pick<LiveView, 'spaces' | 'replicaChanges'>): Map<NodeId, number> {
-  const load = new Map<NodeId, number>()
-  const count = (node: NodeId) => load.set(node, (load.get(node) ?? 0) + 1)
-  for (const space of spaces.values()) {
-    for (const {id, replicas = []} of everyPartition(space)) {
-      replicas.forEach(count)
-      const change = replicaChanges.get(id)
-      if (change?.add !== undefined && isUnderWay(change) && !replicas.includes(change.add)) count(change.add)
-    }
-  }
-  return load
+  const nodes = [...spaces.values()].flatMap(everyPartition).flatMap(({id, replicas = []}) => {
+    const change = replicaChanges.get(id)
+    if (change?.add === undefined || !isUnderWay(change) || replicas.includes(change.add)) return replicas
+    return [...replicas, change.add]
+  })
+  return tally(nodes)
 }
 
 /** Labels of servers by their ids, including those of failed servers. */

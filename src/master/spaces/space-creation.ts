@@ -30,7 +30,7 @@ import {CodedError, paramError} from '../../errors/coded-error.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import type {CallOptions} from '../../meta/store.js'
 import {type Amendment, amend} from '../amend.js'
-import {type Call, type Dependencies, findDb, liveServer} from '../dependencies.js'
+import {type Call, type Dependencies, findDb} from '../dependencies.js'
 import {nextIds} from '../sequences.js'
 import {callServer, firstFailure, onEach} from '../servers/partition-servers.js'
 import {requireServersFor} from '../servers/server-abilities.js'
@@ -136,7 +136,7 @@ export class SpaceCreation {
       antiAffinity: this.limits.antiAffinity,
     })
     const identity = {id: spaceId(spaceIds.first), uuid: Buffer.from(random.bytes(uuidBytes)).toString('hex')}
-    const space = reservedSpace(plan, db.value, identity, partitionIds.first, {assignment, slots})
+    const space = reservedSpace(plan, db.value, identity, partitionIds.first, assignment, slots ?? slotBounds(count))
     return {
       transaction: {
         compare: [unchanged(db), ...spaceIds.compare, ...partitionIds.compare, absent(claim.key)],
@@ -168,15 +168,7 @@ export class SpaceCreation {
     const timeoutMs = Math.min(call.remainingMs(), creationMsMax)
     const created = await onEach<(typeof replicas)[number], unknown>(replicas, ({id, node, position}) => {
       if (content !== null) return content.createReplica(node, reserved, position, call)
-      const server = liveServer(this.dependencies, node)
-      return callServer(
-        this.dependencies,
-        server,
-        'createPartition',
-        {partitionId: id, space: reserved},
-        call,
-        timeoutMs,
-      )
+      return callServer(this.dependencies, node, 'createPartition', {partitionId: id, space: reserved}, call, timeoutMs)
     })
     const failure = firstFailure(created)
     if (failure !== null) throw creationFailed(failure)
@@ -247,13 +239,10 @@ function reservedSpace(
   db: Db,
   {id, uuid}: Required<SpaceIdentity>,
   firstPartition: number,
-  {
-    assignment,
-    slots,
-  }: {readonly assignment: readonly (readonly NodeId[])[]; readonly slots: readonly number[] | undefined},
+  assignment: readonly (readonly NodeId[])[],
+  bounds: readonly number[],
 ): Space {
   const {partitionNames, ...described} = plan
-  const bounds = slots ?? slotBounds(partitionNames.length)
   const partitions = partitionNames.map(
     (name, position): Partition => ({
       id: partitionId(firstPartition + position),
@@ -274,8 +263,6 @@ function isUnknown(thrown: unknown): boolean {
 
 function creationFailed(cause: CodedError): CodedError {
   const {errorName, retryable} = cause
-  const options = {retryable, cause}
-  return errorName === 'INTERNAL_ERROR'
-    ? new CodedError('INTERNAL_ERROR', `create partition err: ${cause.detail}`, options)
-    : new CodedError(errorName, cause.detail, options)
+  const detail = errorName === 'INTERNAL_ERROR' ? `create partition err: ${cause.detail}` : cause.detail
+  return new CodedError(errorName, detail, {retryable, cause})
 }

@@ -15,9 +15,9 @@ import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {Space} from '../../entity/space.js'
 
 import {decodeRecord, putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import type {KeyValue, Operation, Transaction} from '../../meta/store.js'
-import {amend, asRead} from '../amend.js'
-import type {Call, Dependencies} from '../dependencies.js'
+import type {KeyValue, Operation} from '../../meta/store.js'
+import {amend, asRead, type ConditionalWrite, replacing} from '../amend.js'
+import {type Call, type Dependencies, wallSeconds} from '../dependencies.js'
 import {callServer, onEach} from '../servers/partition-servers.js'
 import type {Claim} from '../session.js'
 import type {Background} from '../tasks/background.js'
@@ -85,13 +85,13 @@ export class SpaceRemoval {
     partitions: readonly Placed[],
     {signal}: Pick<Call, 'signal'>,
     {graceSeconds = 0, isUnused = false}: RemovalOptions = {},
-  ): Promise<Required<Pick<Transaction, 'compare' | 'then'>>> {
+  ): Promise<ConditionalWrite> {
     const {repository, view, clock} = this.dependencies
     const key = repository.keys.removal(id)
     const earlier = await repository.record<Removal>(key, {signal})
     const replicas = replicasOf(partitions, [...view.replicaChanges.values()])
     const pending = isUnused ? replicas.map((one) => ({...one, unused: true as const})) : replicas
-    const time_stamp = Math.floor(clock.wallMs() / 1_000)
+    const time_stamp = wallSeconds(clock)
     const removal: Removal = {
       space_id: id,
       space_uuid: uuid,
@@ -191,12 +191,12 @@ export class SpaceRemoval {
       callServer(this.dependencies, node, 'deletePartition', {partitionId, isUnused, ...named}, call, timeoutMs),
     )
     const done: Replica[] = []
-    for (const [position, {partition, node}] of reachable.entries()) {
-      const outcome = outcomes[position]
+    for (const outcome of outcomes) {
+      const {partition, node} = outcome.item
       // If the node's replica belongs to another space, the node has none of this space.
-      if (outcome?.ok === true || outcome?.error.errorName === 'PARTITION_EXIST') done.push({partition, node})
-      if (outcome?.ok !== true)
-        log.warn('master.replica.not-deleted', {space: name, partition, node, error: outcome?.error.message})
+      if (outcome.ok || outcome.error.errorName === 'PARTITION_EXIST') done.push({partition, node})
+      if (!outcome.ok)
+        log.warn('master.replica.not-deleted', {space: name, partition, node, error: outcome.error.message})
     }
     return done
   }
@@ -208,13 +208,12 @@ export class SpaceRemoval {
     for (const {key} of items) {
       await amend(repository.store, {signal: call.signal}, async () => {
         const current = await repository.record<Removal>(key, {signal: call.signal})
-        if (current === null) return {transaction: null, result: undefined}
+        if (current === null) return {transaction: null, result: null}
         const pending = current.value.pending.map((left) => ({
           ...left,
           nodes: left.nodes.filter((other) => other !== node),
         }))
-        const then = [putRecord(key, {...current.value, pending})]
-        return {transaction: {compare: [unchanged(current)], then}, result: undefined}
+        return replacing(current, {...current.value, pending})
       })
     }
   }

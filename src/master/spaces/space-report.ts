@@ -68,16 +68,14 @@ async function askServers(
   detail: boolean,
   call: Call,
 ): Promise<ReadonlyMap<PartitionId, CallOutcome<PartitionInfo>>> {
-  const asked = [...wanted]
-  const outcomes = await onEach(asked, ([server, partitionIds]) =>
+  const outcomes = await onEach([...wanted], ([server, partitionIds]) =>
     callServer(dependencies, server, 'partitionInfo', {partitionIds, detail}, call, reportTimeoutMs),
   )
   const answers = new Map<PartitionId, CallOutcome<PartitionInfo>>()
-  for (const [position, [, partitionIds]] of asked.entries()) {
-    const outcome = outcomes[position]
-    if (outcome?.ok === false) for (const id of partitionIds) answers.set(id, outcome)
-    if (outcome?.ok === true)
-      for (const info of outcome.value.partitions) answers.set(info.pid, {ok: true, value: info})
+  for (const outcome of outcomes) {
+    const [, partitionIds] = outcome.item
+    if (outcome.ok) for (const info of outcome.value.partitions) answers.set(info.pid, {ok: true, value: info})
+    else for (const id of partitionIds) answers.set(id, outcome)
   }
   return answers
 }

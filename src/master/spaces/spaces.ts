@@ -3,11 +3,11 @@ import type {FieldSpec} from '../../entity/field.js'
 import {asText, stringifyJson} from '../../entity/json.js'
 import {nameFault} from '../../entity/names.js'
 import type {SpaceInfo} from '../../entity/report.js'
-import {isBeingCreated, type Space} from '../../entity/space.js'
+import type {Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {amend, asRead} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace, requireCreated, spaceOrNull} from '../dependencies.js'
 import {changesPartitions, type PartitionChanges, type PartitionUpdate} from '../repartition/partition-changes.js'
 import {Aliases} from './aliases.js'
 import type {Deletions} from './deleted/deletions.js'
@@ -58,7 +58,7 @@ export class Spaces {
     const db = await findDb(this.dependencies, dbName, call)
     for (let attempt = 1; attempt <= removalAttemptsMax; attempt++) {
       const space = await findSpace(this.dependencies, db, name, call)
-      if (isBeingCreated(space.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
+      requireCreated(space.value)
       const aliases = await this.#aliases.bind(db.value, space, call)
       if (aliases === null) continue
       if (isPurge || this.deletions.graceSeconds === 0) {
@@ -102,7 +102,7 @@ export class Spaces {
     const space = await amend(repository.store, call, async () => {
       const db = await findDb(this.dependencies, dbName, call)
       const stored = await findSpace(this.dependencies, db, name, call)
-      if (isBeingCreated(stored.value)) throw paramError(`space:[${name}] is being created`, {retryable: true})
+      requireCreated(stored.value)
       const fault = updateFault(stored.value, update)
       if (fault !== null) throw paramError(fault)
       const newName = update.name ?? name

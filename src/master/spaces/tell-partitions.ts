@@ -10,9 +10,9 @@ export async function tellPartitions(dependencies: Dependencies, space: Space, c
   const outcomes = await onEach(space.partitions, (partition) =>
     callLeader(dependencies, partition, 'updatePartition', {partitionId: partition.id, space}, call),
   )
-  for (const [position, outcome] of outcomes.entries()) {
+  for (const outcome of outcomes) {
     if (outcome.ok) continue
-    const partition = space.partitions[position]?.id
+    const partition = outcome.item.id
     dependencies.log.warn('master.space.not-told', {space: space.name, partition, error: outcome.error.message})
   }
 }

@@ -18,7 +18,7 @@ import {type CodedError, toCodedError} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
 import type {Operation} from '../../../meta/store.js'
 import {amend} from '../../amend.js'
-import type {Call, Dependencies} from '../../dependencies.js'
+import {type Call, type Dependencies, wallSeconds} from '../../dependencies.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../../servers/partition-servers.js'
 import {RepeatedRounds} from '../../tasks/repeated-rounds.js'
 import {replicasOf, type SpaceRemoval, withoutReplicas} from '../space-removal.js'
@@ -75,7 +75,7 @@ export class Deletions {
     const ids = new Set(everyPartition(space).map(({id}) => id))
     const {items} = await repository.replicaChanges(call)
     const changes = items.map(({value}) => value).filter(({partition_id: id}) => ids.has(id))
-    const time_stamp = Math.floor(clock.wallMs() / 1_000)
+    const time_stamp = wallSeconds(clock)
     const times = {time_stamp, kept_until: time_stamp + this.graceSeconds}
     const pending = replicasOf(everyPartition(space), changes)
     const deletion: DeletionRecord = {db_name: db.name, space, ...rest, changes, ...times, pending}
@@ -205,8 +205,9 @@ export class Deletions {
         call,
       ),
     )
-    const isServing = (id: PartitionId, at: number) => told[at]?.ok && dependencies.view.partitions.has(id)
-    const silent = waiting.map(({id}) => id).filter((id, at) => !isServing(id, at))
+    const silent = told
+      .filter(({ok, item}) => !ok || !dependencies.view.partitions.has(item.id))
+      .map(({item}) => item.id)
     await this.#note(stored, {pending: left, returning: silent}, call)
     return obstacle ?? firstFailure(told)
   }
@@ -220,7 +221,7 @@ export class Deletions {
     const outcomes = await onEach(reachable, ({partition: partitionId, node}) =>
       callServer(dependencies, node, 'shelveReplica', {partitionId, ...request}, call, timeoutMs),
     )
-    const done = reachable.filter((_, at) => outcomes[at]?.ok)
+    const done = outcomes.filter(({ok}) => ok).map(({item}) => item)
     return {left: withoutReplicas(pending, done), obstacle: firstFailure(outcomes)}
   }
 

@@ -8,8 +8,7 @@ import {inOrder, newRangesFault, rangeParts} from '../../../entity/partition-rul
 import type {PartitionRange, Space} from '../../../entity/space.js'
 import {CodedError, paramError} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
-import type {Transaction} from '../../../meta/store.js'
-import {amend} from '../../amend.js'
+import {amend, type ConditionalWrite} from '../../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from '../../dependencies.js'
 import {Aliases} from '../aliases.js'
 import {replicasOf} from '../space-removal.js'
@@ -31,7 +30,7 @@ export interface Undeleted {
   readonly aliases_taken: readonly string[]
 }
 
-type Restoration = Required<Pick<Transaction, 'compare' | 'then'>> & {space: Space; taken: readonly string[]}
+type Restoration = ConditionalWrite & {space: Space; taken: readonly string[]}
 
 const pollMs = 100
 /** The answer is sent this long before the request's deadline. */
@@ -82,12 +81,8 @@ export class Undeletion {
   }
 
   async #find(named: DeletedName, call: Call): Promise<Stored<DeletionRecord>> {
-    const {dependencies} = this
     // A range belongs to the space that has the name now, whatever its name was.
-    const owner =
-      named.range === undefined
-        ? null
-        : await findSpace(dependencies, await findDb(dependencies, named.db, call), named.space, call)
+    const owner = named.range === undefined ? null : await findSpace(this.dependencies, named.db, named.space, call)
     const found = (await this.deletions.kept(call)).findLast(({value: {db_name, space, range}}) => {
       if (range?.name !== named.range || space.id !== (named.id ?? space.id)) return false
       return owner === null ? db_name === named.db && space.name === named.space : space.id === owner.value.id
