@@ -4,8 +4,8 @@ import type {Clock, Timer} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'
 
 export class CommandDeadline {
-  readonly signal: AbortSignal
   readonly #timeout = new AbortController()
+  readonly signal: AbortSignal = this.#timeout.signal
   #leftMs: number
   #startedAtMs = 0
   #timer: Timer | null = null
@@ -16,7 +16,6 @@ export class CommandDeadline {
     private readonly timeoutMs: number,
     private readonly awaited: () => string,
   ) {
-    this.signal = this.#timeout.signal
     this.#leftMs = timeoutMs
     this.#run()
   }

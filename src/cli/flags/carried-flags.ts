@@ -2,6 +2,7 @@
  * Flags given to `repl` or `run` apply to each line as if they were typed there. A flag on the line itself has precedence. If a
  * line selects a cluster, no target flag is carried over, so that two clusters are never mixed.
  */
+import {isObject} from '../../entity/json.js'
 import {globalFlags} from './global-flags.js'
 
 /** The typed flags by name, each as words of a command line. */
@@ -24,14 +25,10 @@ export function carriedFlags(globals: Readonly<Record<string, unknown>>, typed: 
 
 function wordsOf(name: string, value: unknown): string[] {
   if (typeof value === 'boolean') return value ? [`--${name}`] : []
-  if (name === 'output' && isFormat(value)) return [`--${name}=${value.format}${value.path && `=${value.path}`}`]
+  if (name === 'output' && isObject(value)) return [`--${name}=${value.format}${value.path && `=${value.path}`}`]
   if (name === 'force' && Array.isArray(value)) return value.map((guard) => `--${name}=${guard}`)
   const isDuration = name.endsWith('timeout') || name === 'watch'
   return [`--${name}=${Array.isArray(value) ? value.join(',') : `${value}${isDuration ? 'ms' : ''}`}`]
-}
-
-function isFormat(value: unknown): value is {format: string; path: string} {
-  return typeof value === 'object' && value !== null && 'format' in value
 }
 
 /** `command` is the id of the command in `words`. */

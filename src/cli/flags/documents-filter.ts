@@ -68,8 +68,7 @@ class FilterReader {
     const field = {...this.#field(String(path.steps[0]), isNullTest), name: path.steps.join('.')}
     if (isNullTest) {
       const isNull = (expression.operator === '==') !== isNegated
-      const condition = {field: field.name, operator: isNull ? 'IS NULL' : 'IS NOT NULL'}
-      return {operator: 'AND', conditions: [condition]}
+      return {operator: 'AND', conditions: [{field: field.name, operator: isNull ? 'IS NULL' : 'IS NOT NULL'}]}
     }
     const values = this.#values(other)
     const isText = field.type === FieldType.string || field.type === FieldType.stringArray

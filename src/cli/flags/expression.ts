@@ -124,8 +124,7 @@ export function ownValue(of: unknown, name: string): unknown {
 }
 
 function equal(left: unknown, right: unknown): boolean {
-  if (left === null || right === null || left === undefined || right === undefined)
-    return (left ?? null) === (right ?? null)
+  if (left == null || right == null) return (left ?? null) === (right ?? null)
   const numbers = bothNumbers(left, right)
   if (numbers !== null) return !(numbers[0] < numbers[1] || numbers[0] > numbers[1])
   if (Array.isArray(left) && Array.isArray(right)) {

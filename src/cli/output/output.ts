@@ -5,6 +5,9 @@ export function write(text: string): Promise<void> {
   })
 }
 
+/** Puts the cursor in the first line, and erases the screen and what was scrolled out of it. */
+export const emptyScreen = '\u001B[H\u001B[2J\u001B[3J'
+
 export function notify(line: string): void {
   process.stderr.write(`${line}\n`)
 }

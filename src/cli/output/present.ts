@@ -5,21 +5,17 @@ import type {OutputFormat} from '../flags/global-flags.js'
 import type {Words} from '../words.js'
 import {successEnvelope} from './envelope.js'
 import {hasColors, jsonText, notify, terminalWidth, write} from './output.js'
-import {render} from './render.js'
+import {type RenderOptions, render} from './render.js'
 import {filterRows, sortRows} from './row-fields.js'
 import type {Result} from './view.js'
 
-export interface PresentOptions {
+export interface PresentOptions extends Pick<RenderOptions, 'columns' | 'headers' | 'guardsFormulas'> {
   readonly format: OutputFormat
   readonly path: string
-  readonly columns: readonly string[] | null
   readonly filter: string | null
   readonly sort: string | null
   readonly limit: number | null
-  readonly headers: boolean
   readonly truncate: boolean
-  /** See `RenderOptions`. */
-  readonly guardsFormulas?: boolean
   readonly color: 'auto' | 'always' | 'never'
   /** Whether the source of the rows is named below them. */
   readonly hasSource: boolean

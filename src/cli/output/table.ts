@@ -146,13 +146,9 @@ function* textsOf(columns: readonly TableColumn[], rows: readonly (readonly Cell
 }
 
 function columnWidths(names: readonly string[], rows: readonly (readonly Cell[])[], widthOf: WidthOf): number[] {
-  const widths = names.map(widthOf)
-  for (const cells of rows) {
-    cells.forEach(({text}, at) => {
-      widths[at] = Math.max(widths[at] ?? 0, widthOf(text))
-    })
-  }
-  return widths
+  return names.map((name, at) =>
+    rows.reduce((widest, cells) => Math.max(widest, widthOf(cells[at]?.text ?? '')), widthOf(name)),
+  )
 }
 
 /** Takes width from the widest column that may be shortened until all columns fit; null if that is not enough. */

@@ -15,13 +15,12 @@ export interface TransferState {
 
 export class TransferLine {
   readonly #isTerminal = process.stderr.isTTY === true
-  #startedAtMs: number
+  #startedAtMs = 0
   #shownAtMs: number
   #first: TransferState | null = null
 
   constructor(private readonly clock: Clock) {
-    this.#startedAtMs = clock.nowMs()
-    this.#shownAtMs = this.#startedAtMs
+    this.#shownAtMs = clock.nowMs()
   }
 
   show(state: TransferState): void {

@@ -4,7 +4,7 @@
  */
 import type {Env} from '../../env/env.js'
 import {errorText, failureOf} from './failure.js'
-import {jsonText, notify, write} from './output.js'
+import {emptyScreen, jsonText, notify, write} from './output.js'
 import {chosenRows, type PresentOptions, present} from './present.js'
 import type {Result} from './view.js'
 
@@ -14,8 +14,6 @@ export interface RepeatOptions {
   readonly env: Pick<Env, 'clock'>
   readonly signal: AbortSignal
 }
-
-const clearScreen = '\u001B[H\u001B[2J\u001B[3J'
 
 export async function watchRows(run: () => Promise<Result<unknown>>, options: RepeatOptions): Promise<void> {
   const {everyMs, presentation, env, signal} = options
@@ -31,7 +29,7 @@ export async function watchRows(run: () => Promise<Result<unknown>>, options: Re
       const result = await run()
       if (isForJson) known = await writeChanges(result, known, presentation)
       else {
-        await write(clearScreen)
+        await write(emptyScreen)
         await present(result, presentation)
       }
       hasAnswered = true

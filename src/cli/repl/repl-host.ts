@@ -80,11 +80,8 @@ export class KeptConnections {
     const key = JSON.stringify(target)
     const kept = this.#kept.get(key) ?? new Connections(target, env)
     this.#kept.set(key, kept)
-    const [[oldest, first] = [key, kept]] = this.#kept
-    if (this.#kept.size > connectionsMax) {
-      this.#kept.delete(oldest)
-      void first.close()
-    }
+    const [oldest = kept] = this.#kept.values()
+    if (this.#kept.size > connectionsMax) void this.drop(oldest)
     return kept
   }
 

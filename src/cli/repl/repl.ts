@@ -21,7 +21,7 @@ import type {Completable, ValuesOf} from '../completion/completer.js'
 import {localValues} from '../completion/local-values.js'
 import {currentHost} from '../host.js'
 import {failureOf, reportFailure} from '../output/failure.js'
-import {hasColors, isInteractive, notify} from '../output/output.js'
+import {emptyScreen, hasColors, isInteractive, notify} from '../output/output.js'
 import {painted} from '../output/table.js'
 import type {Result, Tone} from '../output/view.js'
 import {completeLine, type LineCompletion} from './complete-line.js'
@@ -47,8 +47,6 @@ interface ReplOptions extends Omit<ScriptOptions, 'interrupt' | 'stopsAtErrors'>
   readonly interrupt: () => AbortSignal
 }
 
-/** Puts the cursor in the first line, and erases the screen and what was scrolled out of it. */
-const emptyScreen = '\u001B[H\u001B[2J\u001B[3J'
 /** Limits repainting when dozens of servers change at once. */
 const repaintEveryMs = 500
 /** After an interrupt, the command gets this time to stop before a message is shown. A closed terminal waits as long. */

@@ -6,6 +6,7 @@
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {nearestName} from '../../config/nearest.js'
+import {groupBy} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
 import {writePrivately} from '../../env/files/private-file.js'
 import {childEnvironment} from '../../env/process/child-environment.js'
@@ -75,13 +76,8 @@ export const stages: Readonly<Record<string, Stage>> = {
     run: (shown, text) => {
       const {rows, view} = shown.result
       const [name, {get}] = columnNamed(text.replace(/^by\s+/, ''), rows, view)
-      const counts = new Map<string, {value: unknown; count: number}>()
-      for (const row of rows) {
-        const value = get(row) ?? null
-        const key = jsonText(value)
-        counts.set(key, {value, count: (counts.get(key)?.count ?? 0) + 1})
-      }
-      const groups = [...counts.values()].map(({value, count}) => ({[name]: value, count}))
+      const values = rows.map((row) => get(row) ?? null)
+      const groups = [...groupBy(values, jsonText).values()].map((same) => ({[name]: same.at(-1), count: same.length}))
       return withNewColumns(shown, [name, 'count'], groups)
     },
   },

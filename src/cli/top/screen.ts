@@ -7,7 +7,7 @@
  * - `onEnd` reports a closed terminal or a signal that ends the process, once. After the screen is closed, the signal has its
  *   usual effect, unless another listener handles it.
  */
-import {emitKeypressEvents} from 'node:readline'
+import {emitKeypressEvents, type Key} from 'node:readline'
 import type {ReadStream, WriteStream} from 'node:tty'
 import type {PressedKey} from './top-state.js'
 
@@ -25,12 +25,6 @@ const leave = '\u001B[?7h\u001B[?25h\u001B[?1049l'
 const signals = ['SIGTERM', 'SIGHUP', 'SIGQUIT'] as const
 /** For a terminal that does not report its size. */
 const sizeDefault = {rows: 24, columns: 80}
-
-interface TypedKey {
-  readonly name?: string | undefined
-  readonly sequence?: string
-  readonly ctrl?: boolean
-}
 
 export class Screen {
   #shown: readonly string[] = []
@@ -95,7 +89,7 @@ export class Screen {
     this.options.stdout.write(leave)
   }
 
-  readonly #onKeypress = (text: string | undefined, {name, sequence, ctrl = false}: TypedKey) => {
+  readonly #onKeypress = (text: string | undefined, {name, sequence, ctrl = false}: Key) => {
     this.options.onKey({name: name ?? text ?? sequence ?? '', isCtrl: ctrl})
   }
 

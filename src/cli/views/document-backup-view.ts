@@ -6,8 +6,7 @@ import {fieldColumns, tonedColumn, viewOf, wideColumns} from '../output/view.js'
 export const documentBackupView = viewOf<DocumentBackupRow>('version', {
   ...fieldColumns('space', 'version', 'cluster', 'time'),
   docs: {get: ({documents}) => documents},
-  ...fieldColumns('bytes', 'partitions'),
-  ...fieldColumns('until'),
+  ...fieldColumns('bytes', 'partitions', 'until'),
   except: {get: ({except}) => except.join(' ') || null, narrow: 'below'},
   ...wideColumns('product'),
   error: {get: ({error}) => error, narrow: 'below', tone: ({error}) => (error === null ? null : 'bad')},

@@ -10,19 +10,14 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import type {Listing} from '../listing.js'
 import {type FieldChange, recordChanges} from './field-change.js'
-import {type Journal, type JournalledChange, type JournalValue, journalledBytes} from './journal.js'
+import {type BegunEntry, type Journal, type JournalledChange, type JournalValue, journalledBytes} from './journal.js'
 
-export interface AuditRow {
-  readonly txn: string
-  readonly at: string
-  readonly action: string
+export interface AuditRow extends Pick<BegunEntry, 'txn' | 'at' | 'action' | 'context' | 'place'> {
   /** The changed keys, or the request that was sent. */
   readonly subject: string
   readonly outcome: 'done' | 'failed' | 'unknown'
   readonly revision: number | null
   readonly reason: string | null
-  readonly context: string | null
-  readonly place: string
 }
 
 /** Newest first. */

@@ -1,12 +1,7 @@
-import type {JournalledChange} from './journal.js'
+import type {BegunEntry, JournalledChange} from './journal.js'
 
 /** A change from the journal of this machine that deleted a record. */
-export interface Deletion {
-  readonly txn: string
-  /** For example `meta restore`. */
-  readonly action: string
-  readonly at: string
-}
+export type Deletion = Pick<BegunEntry, 'txn' | 'action' | 'at'>
 
 /** The change that deleted each key last, for keys that no later change from this machine wrote again. */
 export function deletionsIn(journal: readonly JournalledChange[]): ReadonlyMap<string, Deletion> {

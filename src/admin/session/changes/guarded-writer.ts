@@ -25,7 +25,7 @@ import {takeNamedId} from '../../../ps/server/named-id.js'
 import {messageText} from '../../messages/message.js'
 import {asWritten} from '../records/metadata-reader.js'
 import {changedRecordMessage, recordRead} from './changed-record.js'
-import {type Journal, type JournalledChange, journalValue, undoPrefix} from './journal.js'
+import {type BegunEntry, type Journal, type JournalledChange, journalValue, undoPrefix} from './journal.js'
 
 export interface Change {
   readonly key: string
@@ -65,7 +65,7 @@ export interface Done<T> {
   readonly value: T
 }
 
-type Intent = Pick<JournalledChange['begun'], 'action' | 'changes' | 'request'>
+type Intent = Pick<BegunEntry, 'action' | 'changes' | 'request'>
 
 export class GuardedWriter {
   constructor(private readonly options: GuardedWriterOptions) {}

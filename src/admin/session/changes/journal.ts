@@ -27,6 +27,7 @@ export type JournalValue = {readonly modRevision?: number} & ({readonly text: st
 export type JournalEntry = {readonly txn: string; readonly at: string} & (
   | {
       readonly phase: 'begun'
+      /** For example `meta restore`. */
       readonly action: string
       readonly cluster: string
       readonly place: string
@@ -41,9 +42,11 @@ export type JournalEntry = {readonly txn: string; readonly at: string} & (
   | {readonly phase: 'failed'; readonly outcome: Outcome; readonly reason: string}
 )
 
+export type BegunEntry = JournalEntry & {readonly phase: 'begun'}
+
 /** One change with its outcome. */
 export interface JournalledChange {
-  readonly begun: JournalEntry & {readonly phase: 'begun'}
+  readonly begun: BegunEntry
   /** Null if no outcome was journalled, so the change may have been made. */
   readonly end: (JournalEntry & {readonly phase: 'done' | 'failed'}) | null
 }

@@ -8,7 +8,7 @@ import type {ParsedKey} from '../../../meta/keys.js'
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** The values of other kinds are not checked. */
+/** The values of other kinds are not checked. A check returns the value only if it normalizes it. */
 const shapes: Readonly<Partial<Record<ParsedKey['kind'], (fields: Fields) => unknown>>> = {
   partition: partitionShape,
   space: spaceShape,
@@ -25,7 +25,7 @@ const shapes: Readonly<Partial<Record<ParsedKey['kind'], (fields: Fields) => unk
   cordon: cordonShape,
   notice: ({atMs, desc}) => demand(isId(atMs) && isText(desc), 'atMs or desc is missing'),
   restart: restartShape,
-  startedRouter: startedRouterShape,
+  startedRouter: ({sinceMs}) => demand(typeof sinceMs === 'number', 'sinceMs is not a number'),
   startedServer: startedServerShape,
 }
 
@@ -97,9 +97,8 @@ function serverShape(fields: Fields): Fields {
   return {private: false, version: null, ...fields, ...ports, name, ip, resource_name, p_ids}
 }
 
-function namedShape(fields: Fields): Fields {
-  demand(isText(fields.name), 'name is not a string')
-  return fields
+function namedShape({name}: Fields): void {
+  demand(isText(name), 'name is not a string')
 }
 
 function dbShape(fields: Fields): Fields {
@@ -116,40 +115,28 @@ function failServerShape(fields: Fields): Fields {
   return {...fields, nodeID, time_stamp, server: serverShape(fieldsOf(fields.server ?? {}))}
 }
 
-function aliasShape(fields: Fields): Fields {
-  demand(isText(fields.db_name) && isText(fields.space_name), 'db_name or space_name is not a string')
-  return fields
+function aliasShape({db_name, space_name}: Fields): void {
+  demand(isText(db_name) && isText(space_name), 'db_name or space_name is not a string')
 }
 
-function muteShape(fields: Fields): Fields {
-  const {code, untilMs, reason, subject = null} = fields
+function muteShape({code, untilMs, reason, subject = null}: Fields): Fields {
   demand(isText(code) && isText(reason) && typeof untilMs === 'number', 'code, reason or untilMs is missing')
   demand(subject === null || isText(subject), 'subject is not a string')
   return {code, untilMs, reason, subject}
 }
 
-function startedRouterShape(fields: Fields): Fields {
-  demand(typeof fields.sinceMs === 'number', 'sinceMs is not a number')
-  return fields
-}
-
-function startedServerShape(fields: Fields): Fields {
-  const {ip, rpc_port, sinceMs, data} = fields
+function startedServerShape({ip, rpc_port, sinceMs, data}: Fields): void {
   demand(isText(ip) && isId(rpc_port) && typeof sinceMs === 'number', 'ip, rpc_port or sinceMs is missing')
   demand(isTexts(data), 'data is not a list of directories')
-  return fields
 }
 
-function restartShape(fields: Fields): Fields {
-  const {steps, at, changedMs} = fields
+function restartShape({steps, at, changedMs, forced}: Fields): void {
   demand(Array.isArray(steps) && steps.every((step) => isText(fieldsOf(step).name)), 'steps is not a list of processes')
   demand(Number.isInteger(at) && typeof changedMs === 'number', 'at or changedMs is not a number')
-  demand(isTexts(fields.forced ?? []), 'forced is not a list of guards')
-  return fields
+  demand(isTexts(forced ?? []), 'forced is not a list of guards')
 }
 
-function cordonShape(fields: Fields): Fields {
-  const {reason, sinceMs, address} = fields
+function cordonShape({reason, sinceMs, address}: Fields): Fields {
   demand(isText(reason) && typeof sinceMs === 'number', 'reason or sinceMs is missing')
   return {reason, sinceMs, ...(isText(address) ? {address} : {})}
 }
