@@ -122,6 +122,8 @@ export const configurationChinese = {
   'its user and password are not sent': '其中的用户名和密码不会被发送',
   'put them into tracer.headers': '请把它们写入 tracer.headers',
   '{} is no table or key of the configuration': '{0} 不是配置中的表或键',
+  'nodes listen only on IPv4, and the port has its own key': '节点只监听 IPv4，端口另有单独的键',
+  'use an IPv4 address or a host name': '请使用 IPv4 地址或主机名',
   'set it to host:port, for example 127.0.0.1:4318': '设为 主机:端口，例如 127.0.0.1:4318',
   '{} is not a valid parameter of sample_type {}': '{0} 不是 sample_type {1} 的有效参数',
   'use a share from 0 to 1, or the traces per second for ratelimiting':

@@ -19,7 +19,8 @@ export interface KnownCommands {
 export const globalFlagsPage = 'flags'
 
 export function understand(argv: readonly string[], known: KnownCommands): Meaning {
-  const [typed = '', ...rest] = hoistGlobals(argv.map(withDefaultValue))
+  const options = beforeDashes(argv).map(withDefaultValue)
+  const [typed = '', ...rest] = hoistGlobals([...options, ...argv.slice(options.length)])
   const first = topicNamed(typed, known.suggestions)
   const words = [first, ...rest]
   const asked = leadingWords(words)

@@ -67,6 +67,11 @@ function* masters({masters, global}: Config): Iterable<Advice> {
     const text = sentence`some masters have a loopback address, which other machines cannot reach`
     yield warning('masters', text, sentence`use addresses that all nodes can reach`)
   }
+  for (const [at, {address}] of masters.entries()) {
+    const text = sentence`nodes listen only on IPv4, and the port has its own key`
+    if (address.includes(':'))
+      yield warning(`masters[${at}].address`, text, sentence`use an IPv4 address or a host name`)
+  }
   if (count === 1 && !global.self_manage_etcd) {
     const text = sentence`there is only one master; while it is down, nothing can be created or moved`
     yield note('masters', text, sentence`use three masters, so that one of them can fail`)

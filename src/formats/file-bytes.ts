@@ -36,8 +36,7 @@ export async function openBytes(
     const isPacked = packed.head[0] === 0x1f && packed.head[1] === 0x8b
     const {head, chunks} = isPacked ? await withHead(unpacked(packed.chunks, path)) : packed
     for (const [start, what, hint] of foreign) {
-      if (head.toString('hex', 0, 4).startsWith(start))
-        throw new CodedError('USAGE', sentence`${path} is ${what}`, {hint})
+      if (start.test(head.toString('hex', 0, 10))) throw new CodedError('USAGE', sentence`${path} is ${what}`, {hint})
     }
     return {path, head, isPacked, chunks, bytes, close}
   } catch (thrown) {
@@ -137,13 +136,21 @@ async function* unpacked(chunks: AsyncIterable<Buffer>, path: string): AsyncGene
   }
 }
 
-const foreign: readonly (readonly [start: string, what: Text, hint: Text])[] = [
+const foreign: readonly (readonly [start: RegExp, what: Text, hint: Text])[] = [
   [
-    'd0cf11e0',
+    /^d0cf11e0/,
     sentence`a workbook of Excel 97, or one with a password`,
     sentence`save it as .xlsx without a password, or as CSV`,
   ],
-  ['28b52ffd', sentence`packed with zstd`, sentence`unpack it in a pipe: zstd -dc FILE | vearchctl documents import -`],
-  ['425a68', sentence`packed with bzip2`, sentence`unpack it in a pipe: bzip2 -dc FILE | vearchctl documents import -`],
-  ['fd377a58', sentence`packed with xz`, sentence`unpack it in a pipe: xz -dc FILE | vearchctl documents import -`],
+  [
+    /^28b52ffd/,
+    sentence`packed with zstd`,
+    sentence`unpack it in a pipe: zstd -dc FILE | vearchctl documents import -`,
+  ],
+  [
+    /^425a683.(?:314159265359|177245385090)/,
+    sentence`packed with bzip2`,
+    sentence`unpack it in a pipe: bzip2 -dc FILE | vearchctl documents import -`,
+  ],
+  [/^fd377a58/, sentence`packed with xz`, sentence`unpack it in a pipe: xz -dc FILE | vearchctl documents import -`],
 ]

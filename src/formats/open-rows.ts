@@ -99,7 +99,7 @@ async function rowsOf(
     }
     case 'parquet': {
       const {parquetRows} = await import('./parquet-rows.js')
-      const rows = await fromFile((name) => parquetRows(disk, name, bytes))
+      const rows = await parquetRows(await fromFile((name) => openForReading(disk, name)), file.path, bytes)
       return {format, bytes, hasLines: false, ...rows}
     }
   }

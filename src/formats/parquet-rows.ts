@@ -14,9 +14,9 @@ import {compressors as unpackers} from 'hyparquet-compressors'
 import {renderDate} from '../entity/date.js'
 import {isObject, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
-import type {Disk, DiskFile} from '../env/disk.js'
+import type {DiskFile} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
-import {closer, openForReading} from './file-bytes.js'
+import {closer} from './file-bytes.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {parquetValues} from './parquet-values.js'
 import type {Row, RowSource} from './row-source.js'
@@ -31,9 +31,8 @@ const unnamedIndex = '__index_level_0__'
 
 export type ParquetRows = Pick<RowSource, 'columns' | 'pieces' | 'close'>
 
-/** `bytes.read` follows the rows. Errors: USAGE. */
-export async function parquetRows(disk: Disk, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
-  const file = await openForReading(disk, path)
+/** Takes over the file, which errors call `path`. `bytes.read` follows the rows. Errors: USAGE. */
+export async function parquetRows(file: DiskFile, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
   try {
     const buffer = bufferOf(file, await file.size())
     if (new TextDecoder().decode(await buffer.slice(Math.max(0, buffer.byteLength - 4))) === 'PARE')

@@ -55,7 +55,7 @@ export function runsText(xml: string): string {
     .join('')
 }
 
-const entities: Readonly<Record<string, string>> = {lt: '<', gt: '>', amp: '&', quot: '"', apos: "'"}
+const entities = new Map(Object.entries({lt: '<', gt: '>', amp: '&', quot: '"', apos: "'"}))
 
 export function xmlText(xml: string): string {
   if (!/[&_\r<]/.test(xml)) return xml
@@ -67,6 +67,6 @@ export function xmlText(xml: string): string {
         data ??
         (name === undefined
           ? String.fromCodePoint(Number(code === undefined ? `0x${unit}` : `0${code}`))
-          : (entities[name] ?? whole)),
+          : (entities.get(name) ?? whole)),
     )
 }

@@ -25,6 +25,7 @@ test.each<[string, Meaning]>([
   ['nodes start ps', command('node:start', 'ps')],
   ['id next', command('ids:next')],
   ['partitions list -w', command('partitions:list', '--watch=2s')],
+  ['meta show -- -w', command('meta:show', '--', '-w')],
   ['-w partitions list', command('partitions:list', '--watch=2s')],
   ['node start ps master --conf f', command('node:start', 'ps', 'master', '--conf', 'f')],
   ['--json partitions list', command('partitions:list', '--json')],

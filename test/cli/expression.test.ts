@@ -73,6 +73,7 @@ test.each<[string, RegExp]>([
   ['"open', /unexpected "/],
   ['state =~ "("', /Invalid regular expression/],
   [`${'('.repeat(100)}1${')'.repeat(100)}`, /no more than 64 levels/],
+  [`a in ${'['.repeat(100)}`, /no more than 64 levels/],
 ])('the expression %s is refused', (text, reason) => {
   expect(() => answer(text)).toThrow(
     expect.objectContaining({errorName: 'USAGE', detail: expect.stringMatching(reason)}),

@@ -26,6 +26,7 @@ test.each<[string, unknown[]]>([
   ['[0].value.*', [[1, 2], 'a']],
   ['[0].constructor', []],
   ['$', [rows]],
+  ['[-5]', []],
 ])('selectPath finds the values at %s', (path, found) => {
   expect(selectPath(rows, path)).toEqual(found)
 })

@@ -20,6 +20,7 @@ function keys(parts: Partial<typeof valid>): string[] {
 
 test.each<[string, Partial<typeof valid>, string[]]>([
   ['a valid file', {}, []],
+  ['a master with an IPv6 address', {masters: ['10.0.0.1', 'fd00::2', '10.0.0.3']}, ['warning 9 masters[1].address']],
   [
     'authentication that is switched off',
     {global: `${valid.global}\nskip_auth = true`},

@@ -61,7 +61,7 @@ export function planTransferFrom(snapshot: ClusterSnapshot, node: NodeId, {to, m
 /** Moves everything off a node that leaves the cluster permanently, and removes its failure record if there is one. */
 export function planDecommission(snapshot: ClusterSnapshot, node: NodeId, options: EmptyOptions = {}): Plan {
   requireKnown(snapshot, node)
-  return emptied(snapshot, node, {action: `node decommission ${node}`, ...options})
+  return emptied(snapshot, node, {action: `node decommission ${node}${flagsText({to: options.to})}`, ...options})
 }
 
 /**

@@ -3,6 +3,7 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
+import {shellWord} from '../../entity/shell-word.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
 import {Candidates, type PartitionPlacement} from '../diagnosis/placement/candidates.js'
 import {
@@ -30,9 +31,9 @@ export interface DraftOptions {
 }
 
 /** The flags that have a value, for an action: ` --from 4 --to 2`. */
-export function flagsText(flags: Readonly<Record<string, number | null | undefined>>): string {
+export function flagsText(flags: Readonly<Record<string, string | number | null | undefined>>): string {
   return Object.entries(flags)
-    .map(([name, value]) => (value == null ? '' : ` --${name} ${value}`))
+    .map(([name, value]) => (value == null ? '' : ` --${name} ${shellWord(String(value))}`))
     .join('')
 }
 

@@ -4,7 +4,7 @@ import {paramError} from '../../errors/coded-error.js'
 import {Balance, type Moves, poolsOf, type RebalanceMeasure} from '../diagnosis/placement/balance.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {Plan} from './plan.js'
-import {type DraftOptions, PlanDraft} from './plan-draft.js'
+import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
 
 export interface RebalanceOptions extends Pick<DraftOptions, 'force'> {
   readonly by: RebalanceMeasure
@@ -35,7 +35,9 @@ const maxMovesMax = 1_000
 export function planRebalance(snapshot: ClusterSnapshot, options: RebalanceOptions): Rebalance {
   const {by, space, threshold = thresholdDefault, maxMoves = maxMovesDefault, force = []} = options
   if (!(maxMoves > 0 && maxMoves <= maxMovesMax)) throw paramError(`a plan has at most ${maxMovesMax} moves`)
-  const draft = new PlanDraft(snapshot, {action: `partitions rebalance --by ${by}`, force})
+  const percent = options.threshold === undefined ? null : Math.round(threshold * 100)
+  const flags = flagsText({by, space, 'max-moves': options.maxMoves, threshold: percent})
+  const draft = new PlanDraft(snapshot, {action: `partitions rebalance${flags}`, force})
   const moves: Moves = {
     snapshot,
     candidates: draft.candidates,

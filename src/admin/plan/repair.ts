@@ -5,7 +5,7 @@
  * A rewritten record keeps all its fields, including unknown ones.
  */
 
-import {dbId, nodeId, type PartitionId, partitionId} from '../../entity/ids.js'
+import {dbId, type NodeId, nodeId, type PartitionId, partitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
@@ -146,13 +146,13 @@ function addReplicas(draft: PlanDraft, finding: Finding): void {
   const {placement} = draft.observed(observed.id)
   const wanted = observed.listing?.space.value.replica_num ?? 0
   const dead = placement.replicas.filter((node) => !isAlive(draft.snapshot, node))
+  const isFree = (node: NodeId) => !draft.observed(observed.id).placement.replicas.includes(node)
   for (const node of dead) {
-    const [to] = draft.candidates.forReplica(observed, node)
+    const to = draft.candidates.forReplica(observed, node).find(isFree)
     draft.attempt(observed.id, () => draft.move(observed.id, node, to ?? noServer(observed.id)))
   }
   for (let count = placement.replicas.length; count < wanted; count++) {
-    const taken = draft.observed(observed.id).placement.replicas
-    const to = draft.candidates.forReplica(observed).find((node) => !taken.includes(node))
+    const to = draft.candidates.forReplica(observed).find(isFree)
     draft.attempt(observed.id, () => draft.add(observed.id, to ?? noServer(observed.id)))
   }
 }

@@ -258,6 +258,7 @@ class Parser {
   }
 
   #items(depth: number): Expression[] {
+    if (depth > nestingMax) throw this.#unexpected(`no more than ${nestingMax} levels`)
     const items: Expression[] = []
     if (this.#take(']')) return items
     do items.push(this.#value(depth + 1))

@@ -57,7 +57,8 @@ function filterAt(text: string, at: number): {expression: string; end: number} |
 function selectorOf(groups: Readonly<Record<string, string | undefined>>): Selector {
   const {deep, index, double, single, name} = groups
   if (deep !== undefined) return (value) => descendants(value).flatMap((each) => fieldOf(each, deep))
-  if (index !== undefined) return (value) => (Array.isArray(value) ? value.slice(Number(index)).slice(0, 1) : [])
+  if (index !== undefined)
+    return (value) => (Array.isArray(value) ? [value.at(Number(index))].filter((item) => item !== undefined) : [])
   const field = name ?? double ?? single
   return field === undefined ? childrenOf : (value) => fieldOf(value, field)
 }

@@ -77,8 +77,9 @@ export const stages: Readonly<Record<string, Stage>> = {
       const {rows, view} = shown.result
       const [name, {get}] = columnNamed(text.replace(/^by\s+/, ''), rows, view)
       const values = rows.map((row) => get(row) ?? null)
-      const groups = [...groupBy(values, jsonText).values()].map((same) => ({[name]: same.at(-1), count: same.length}))
-      return withNewColumns(shown, [name, 'count'], groups)
+      const count = name === 'count' ? 'rows' : 'count'
+      const groups = [...groupBy(values, jsonText).values()].map((same) => ({[name]: same[0], [count]: same.length}))
+      return withNewColumns(shown, [name, count], groups)
     },
   },
   diff: {

@@ -372,3 +372,10 @@ describe('rebalance', () => {
     expect(() => planRebalance(snapshot, {by: 'count', maxMoves: 0})).toThrow(/moves/)
   })
 })
+
+test('the action of a plan has the flags that make the same plan again', () => {
+  const snapshot = fixture(() => {})
+  const {plan} = planRebalance(snapshot, {by: 'count', space: 'web/img', maxMoves: 3, threshold: 0.07})
+  expect(plan.action).toBe('partitions rebalance --by count --space web/img --max-moves 3 --threshold 7')
+  expect(planDecommission(snapshot, n(3), {to: n(4)}).action).toBe('node decommission 3 --to 4')
+})

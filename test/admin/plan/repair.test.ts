@@ -241,3 +241,18 @@ test('the failure record of a node is removed by its node id', () => {
   )
   expect(plan.steps).toEqual([{do: 'forgetNode', node: nodeId(4)}])
 })
+
+test('two dead replicas of a partition go to different servers, although one of them is much emptier', () => {
+  const snapshot = fixture((cluster) => {
+    for (const node of [5, 6, 7]) cluster.addServer(node)
+    const members = [1, 2, 3, 4, 5]
+    cluster.editSpace({replica_num: 5})
+    cluster.editListed(1, {replicas: members})
+    cluster.editPartition(1, {replicas: members})
+    for (const node of members) cluster.putInfo(node, infoOf(1, node, {leader: 1, members}))
+    cluster.editListed(2, {replicas: [1, 2, 7]})
+    for (const node of [4, 5]) cluster.fail(node)
+  })
+  const {steps, blocked} = planRepair(snapshot, 'VC103', 'partition 1')
+  expect([blocked, steps]).toMatchObject([[], [{to: 6}, {to: 7}]])
+})

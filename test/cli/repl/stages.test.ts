@@ -61,6 +61,7 @@ test.each<[string[], string]>([
   [['select replicas[0] id', 'limit 1'], '{"replicas[0]":3,"id":3}\n'],
   [['where id > 9', 'select id state', 'csv'], 'ID,STATE\n'],
   [['count'], '{"count":3}\n'],
+  [['group by state', 'group by count'], '{"count":2,"rows":1}\n{"count":1,"rows":1}\n'],
   [['group by state', 'sort count desc'], '{"state":"ok","count":2}\n{"state":"lost","count":1}\n'],
   [['select id state', 'csv'], 'ID,STATE\n3,ok\n1,lost\n2,ok\n'],
   [

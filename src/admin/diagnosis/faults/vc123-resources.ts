@@ -79,7 +79,7 @@ export const vc123 = doctorCheck({
         next:
           use !== undefined && isLimitLow(use)
             ? raisedLimit(use.node, snapshot)
-            : `vearchctl partitions disk --node ${leader ?? ''}`.trimEnd(),
+            : `vearchctl partitions disk${leader ? ` --node ${leader}` : ''}`,
       }
     }
   },

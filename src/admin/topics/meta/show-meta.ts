@@ -180,7 +180,7 @@ function reasonBroken({value}: KeyValue): string | null {
 }
 
 function withoutPasswords(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null) return value
+  if (!isObject(value)) return value
   return Object.fromEntries(Object.entries(value).filter(([name]) => !/password/i.test(name)))
 }
 
