@@ -5,7 +5,7 @@
  * meanings, units and defaults, are the rows of `schema.ts`.
  */
 import type {ConfigKey} from './key.js'
-import type {schema} from './schema.js'
+import type {SectionName, schema} from './schema.js'
 
 export interface Config {
   readonly global: GlobalConfig
@@ -19,14 +19,15 @@ export interface Config {
 }
 
 type Table<Rows> = {readonly [Name in keyof Rows]: Rows[Name] extends ConfigKey<infer Value> ? Value : never}
+export type ConfigTable<Name extends SectionName> = Table<(typeof schema)[Name]>
 
-export type GlobalConfig = Table<typeof schema.global>
-export type EtcdConfig = Table<typeof schema.etcd>
-export type MasterConfig = Table<typeof schema.masters>
-export type RouterConfig = Table<typeof schema.router>
-export type PsConfig = Table<typeof schema.ps>
-export type TracerConfig = Table<typeof schema.tracer>
+export type GlobalConfig = ConfigTable<'global'>
+export type EtcdConfig = ConfigTable<'etcd'>
+export type MasterConfig = ConfigTable<'masters'>
+export type RouterConfig = ConfigTable<'router'>
+export type PsConfig = ConfigTable<'ps'>
+export type TracerConfig = ConfigTable<'tracer'>
 /** Encryption of the connections between nodes (rpc and raft). Vearch has no such table. */
-export type TlsConfig = Table<typeof schema.tls>
+export type TlsConfig = ConfigTable<'tls'>
 
 export type AutoBalance = GlobalConfig['auto_balance']

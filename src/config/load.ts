@@ -12,16 +12,7 @@
 import {stringifyJson} from '../entity/json.js'
 import {lookAlike} from '../entity/look-alike.js'
 import {Sentence, sentence, type Text} from '../entity/sentence.js'
-import type {
-  Config,
-  EtcdConfig,
-  GlobalConfig,
-  MasterConfig,
-  PsConfig,
-  RouterConfig,
-  TlsConfig,
-  TracerConfig,
-} from './config.js'
+import type {Config, ConfigTable, GlobalConfig, MasterConfig} from './config.js'
 import type {ConfigKey, Reading} from './key.js'
 import type {ConfigFinding, ConfigValue, LoadedConfig, Origin} from './loaded.js'
 import {portClashes} from './ports.js'
@@ -63,16 +54,16 @@ class Loader {
     const etcd = file.section('etcd')
     const tracer = file.section('tracer')
     const tls = file.section('tls')
-    const global = this.#read<GlobalConfig>('global', 'global', file.section('global'))
+    const global = this.#read('global', file.section('global'))
     this.#usesOwnEtcd = global.self_manage_etcd
     const config: Config = {
       global,
-      etcd: etcd === null ? null : this.#read<EtcdConfig>('etcd', 'etcd', etcd),
-      masters: file.masters().map((section) => this.#read<MasterConfig>('masters', section.path, section)),
-      router: this.#read<RouterConfig>('router', 'router', file.section('router')),
-      ps: this.#read<PsConfig>('ps', 'ps', file.section('ps')),
-      tracer: tracer === null ? null : this.#read<TracerConfig>('tracer', 'tracer', tracer),
-      tls: tls === null ? null : this.#read<TlsConfig>('tls', 'tls', tls),
+      etcd: etcd === null ? null : this.#read('etcd', etcd),
+      masters: file.masters().map((section) => this.#read('masters', section)),
+      router: this.#read('router', file.section('router')),
+      ps: this.#read('ps', file.section('ps')),
+      tracer: tracer === null ? null : this.#read('tracer', tracer),
+      tls: tls === null ? null : this.#read('tls', tls),
     }
     return this.#checkTogether({
       ...config,
@@ -81,12 +72,13 @@ class Loader {
     })
   }
 
-  /** Reads one table, row by row. The type of the schema guarantees that its rows make up a `T`. */
-  #read<T>(name: SectionName, path: string, section: WrittenSection | null): T {
+  /** Reads one table, row by row. */
+  #read<Name extends SectionName>(name: Name, section: WrittenSection | null): ConfigTable<Name> {
+    const path = section?.path ?? name
     const rows: Readonly<Record<string, ConfigKey<unknown>>> = schema[name]
     return Object.fromEntries(
       Object.entries(rows).map(([key, row]) => [key, this.#value(`${path}.${key}`, row, section?.values.get(key))]),
-    ) as T
+    ) as ConfigTable<Name>
   }
 
   #value(key: string, row: ConfigKey<unknown>, written: WrittenValue | undefined): unknown {

@@ -43,16 +43,8 @@ function listeners(values: readonly ConfigValue[]): Listener[] {
     // The port in [etcd] belongs to a server that this program does not start.
     if (!isPort || typeof value !== 'number' || value === 0 || owner === 'etcd') return []
     const isAuxiliary = /\.(pprof|monitor)_port$/.test(key)
-    return [
-      {
-        key,
-        owner,
-        port: value,
-        line: origin.from === 'file' ? origin.line : null,
-        isWritten: origin.from === 'file',
-        isAuxiliary,
-      },
-    ]
+    const isWritten = origin.from === 'file'
+    return [{key, owner, port: value, line: isWritten ? origin.line : null, isWritten, isAuxiliary}]
   })
 }
 

@@ -10,7 +10,7 @@ const optional: readonly SectionName[] = ['etcd', 'tracer', 'tls']
  */
 export function configTemplate(role: RoleName | null): string {
   const sections = (Object.keys(schema) as SectionName[]).map((name) => sectionText(name, role))
-  return `${sections.filter((text) => text !== '').join('\n')}`
+  return sections.filter((text) => text !== '').join('\n')
 }
 
 function sectionText(name: SectionName, role: RoleName | null): string {

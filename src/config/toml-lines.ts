@@ -5,7 +5,7 @@
  * index of each element, for example `masters[1].api_port`.
  */
 export function tomlLines(text: string): ReadonlyMap<string, number> {
-  return scanned(text).lines
+  return tomlPlaces(text).lines
 }
 
 export interface TomlSpan {
@@ -15,6 +15,8 @@ export interface TomlSpan {
 }
 
 export interface TomlPlaces {
+  /** The line in which each key or table is first named. */
+  readonly lines: ReadonlyMap<string, number>
   /** The span of each key's value. */
   readonly values: ReadonlyMap<string, TomlSpan>
   /** The span of each table's header. */
@@ -22,10 +24,6 @@ export interface TomlPlaces {
 }
 
 export function tomlPlaces(text: string): TomlPlaces {
-  return scanned(text)
-}
-
-function scanned(text: string): Scanner {
   const scan = new Scanner(text)
   scan.document()
   return scan

@@ -82,7 +82,7 @@ export class WrittenFile {
   }
 
   fault(key: string, text: Text, hint: Text): void {
-    this.findings.push({severity: 'error', key, line: this.lineOf(key), text, hint})
+    this.report('error', key, text, hint)
   }
 
   /** The line of the key, or of its table if the key is absent. */
