@@ -142,8 +142,8 @@ function reasonOf(thrown: unknown): {readonly code?: string; readonly message?: 
 
 /** `doubt` is the outcome of a request that may have been carried out. */
 function answerIn<T>(status: number, text: string, waitMs: number | null, doubt: Outcome): {data: T} | Failure {
-  const envelope = envelopeIn(text)
-  if (envelope === null) {
+  const envelope = jsonOrNull(text)
+  if (!isObject(envelope) || typeof envelope.code !== 'number') {
     const error = new CodedError('SERVICE_UNAVAILABLE', `status ${status}: ${text.slice(0, 200)}`, {outcome: doubt})
     return {error, isHarmless: false, isPassing: status >= 500, waitMs}
   }
@@ -156,13 +156,6 @@ function answerIn<T>(status: number, text: string, waitMs: number | null, doubt:
   const isUnknown = outcome === 'unknown' || name === 'TIMEOUT'
   const error = new CodedError(name, detail, {outcome: isUnknown ? doubt : 'rejected', retryable: isPassing})
   return {error, isHarmless: isBusy, isPassing, waitMs}
-}
-
-function envelopeIn(text: string) {
-  const value = jsonOrNull(text)
-  if (!isObject(value) || typeof value.code !== 'number') return null
-  const {code, msg, data, outcome} = value
-  return {code, msg, data, outcome}
 }
 
 /** In a URL, an empty name or one of dots would address something else: `spaces/..` is the database. */

@@ -3,7 +3,7 @@ import type {Clock} from '../env/clock.js'
 import {TimedStop} from '../env/tasks/stop.js'
 import {CodedError} from '../errors/coded-error.js'
 import {errorCodes} from '../errors/codes.js'
-import {HttpFault} from './envelope.js'
+import {bindFault, HttpFault} from './envelope.js'
 
 const timeoutMsDefault = 10_000
 /** The platform's timers cannot wait longer than this, and fire at once instead. */
@@ -14,11 +14,7 @@ export function parseTimeout(text: string | undefined, absentMs = timeoutMsDefau
   if (text === undefined || text === '') return absentMs
   if (!/^[+-]?\d+$/.test(text)) {
     const reason = `strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`
-    throw new HttpFault(
-      400,
-      errorCodes.INTERNAL_ERROR.code,
-      `timeout[${text}] param parse to int failed, err: ${reason}`,
-    )
+    throw bindFault(`timeout[${text}] param parse to int failed, err: ${reason}`)
   }
   return Math.min(Number(text), timeoutMsMax)
 }

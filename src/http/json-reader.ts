@@ -70,7 +70,7 @@ export class JsonReader {
   }
 
   /** An integer within Go's `type`. */
-  integer(key: string, type: 'int' | 'int32' | 'uint8' | 'uint32' | 'uint64' = 'int'): number | undefined {
+  integer(key: string, type: keyof typeof isWithin = 'int'): number | undefined {
     return this.#typed(key, type, isWithin[type])
   }
 
@@ -190,24 +190,15 @@ function isBoolean(value: unknown): boolean {
   return typeof value === 'boolean'
 }
 
-const integerRanges = {
-  int: [Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER],
-  int32: [-(2 ** 31), 2 ** 31 - 1],
-  uint8: [0, 255],
-  uint32: [0, 2 ** 32 - 1],
-  uint64: [0, Number.MAX_SAFE_INTEGER],
-} as const
-
 const isWithin = {
-  int: within('int'),
-  int32: within('int32'),
-  uint8: within('uint8'),
-  uint32: within('uint32'),
-  uint64: within('uint64'),
+  int: within(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  int32: within(-(2 ** 31), 2 ** 31 - 1),
+  uint8: within(0, 255),
+  uint32: within(0, 2 ** 32 - 1),
+  uint64: within(0, Number.MAX_SAFE_INTEGER),
 }
 
-function within(type: keyof typeof integerRanges): (value: unknown) => boolean {
-  const [min, max] = integerRanges[type]
+function within(min: number, max: number): (value: unknown) => boolean {
   return (value) => typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
 }
 

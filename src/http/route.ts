@@ -13,16 +13,13 @@ import {claimedUser, clientAddress} from './auth.js'
 import {bodyMemory} from './body-memory.js'
 import {Deadline, parseTimeout} from './deadline.js'
 import {type ErrorStatus, faultOf, faultOfSentWrite, HttpFault, successBody} from './envelope.js'
-import {type Exchange, jsonContentType} from './exchange.js'
+import {type Exchange, jsonContentType, type RequestTarget} from './exchange.js'
 import {HttpContext} from './http-context.js'
 import {type BodySpec, isLargeBody, type ParsedBody, parseBody, parseLargeBody} from './parse-body.js'
 import {type Needed, privilegeNeeded, resourceOf} from './privilege.js'
 import {type BodyBounds, readBody} from './read-body.js'
 
-export interface RouteRequest extends ParsedBody {
-  readonly params: Readonly<Record<string, string>>
-  /** The first value of each query parameter. */
-  readonly query: Readonly<Record<string, string | undefined>>
+export interface RouteRequest extends ParsedBody, Pick<RequestTarget, 'params' | 'query'> {
   readonly rawBody: Buffer
   /** Path and query as the client sent them. */
   readonly url: string

@@ -84,8 +84,7 @@ export class DeleteService {
       return this.#deleteIn(space, partition, [...own, ...misplaced], context)
     })
     for (const outcome of outcomes) if ('answer' in outcome) for (const id of outcome.answer) deleted.add(id)
-    const replaced = outcomes.find((outcome) => 'error' in outcome && isReplaced(outcome.error))
-    if (replaced !== undefined && 'error' in replaced) throw replaced.error
+    for (const outcome of outcomes) if ('error' in outcome && isReplaced(outcome.error)) throw outcome.error
     const {failure} = partialAnswers(outcomes, 'writes', context.notes)
     const ids = wanted.filter((id) => deleted.has(id))
     return {total: ids.length, document_ids: ids, ...failure}

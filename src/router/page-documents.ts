@@ -7,11 +7,9 @@
  * Documents that were deleted meanwhile, or that the filter no longer selects, are left out.
  */
 import {filterTest} from '../engine/filter/evaluate.js'
-import {conditionsOf, type Filter, type StoredDocument} from '../entity/document.js'
+import {conditionsOf, type StoredDocument} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
-import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
 import {AnswerSize} from '../rpc/answer-size.js'
 import type {Shown, WireProjection} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
@@ -20,6 +18,7 @@ import type {HitList, Window} from './merge.js'
 import {type PartialFailure, partialAnswers} from './outcome.js'
 import type {LoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
+import type {SpaceRead} from './search-request.js'
 
 /** A page after fewer documents is read at once. */
 const skippedMin = 200
@@ -33,12 +32,8 @@ export function isFewOfFused({to}: Window, {fields, vectors}: WireProjection): b
   return 2 * to <= fusedRanks && (fields === 'all' || fields.length + vectors.length > 0)
 }
 
-interface Selection {
-  readonly space: Space
-  readonly filter: Filter | null
-  readonly projection: WireProjection
+interface Selection extends SpaceRead {
   readonly loadBalance: LoadBalance
-  readonly context: RequestContext
   readonly isLarge?: boolean
 }
 
@@ -94,7 +89,7 @@ export class PageDocuments {
       return [...documents.values()]
     }
     const outcomes = await boundedOutcomes([...byPartition.keys()], size, ask, (documents) => documents)
-    const {failure} = outcomes.length === 0 ? {failure: {}} : partialAnswers(outcomes, 'reads')
+    const {failure} = partialAnswers(outcomes, 'reads')
     this.hasLeftOut = found.size < wanted.size
     const whole = ({document, score}: HitList[number]) => {
       const read = found.get(document)

@@ -20,7 +20,7 @@ import {type QueryReply, requirePartition} from './get-service.js'
 import {refuseWithKeyFilter, withKeyFilter} from './key-filter.js'
 import {type Window, windowOf} from './merge.js'
 import {isDeep} from './page-documents.js'
-import {refusing} from './refusal.js'
+import {refuse, refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
@@ -91,12 +91,9 @@ export class QueryService {
     partitions: readonly PartitionId[],
   ): Promise<QueryReply> {
     const ids = request.documentIds
-    refusing('invalid', () => {
-      if (filter !== null) throw new CodedError('QUERY_INVALID_PARAMS_BOTH_DOCUMENT_IDS_AND_FILTER')
-    })
-    refusing('unprocessable', () => {
-      if (ids.length > limits.ids.max) throw new CodedError('QUERY_INVALID_PARAMS_LENGTH_OF_DOCUMENT_IDS_BEYOND_500')
-    })
+    if (filter !== null) refuse('invalid', new CodedError('QUERY_INVALID_PARAMS_BOTH_DOCUMENT_IDS_AND_FILTER'))
+    if (ids.length > limits.ids.max)
+      refuse('unprocessable', new CodedError('QUERY_INVALID_PARAMS_LENGTH_OF_DOCUMENT_IDS_BEYOND_500'))
     const {gets} = this.parts
     const loadBalance = readLoadBalance(request.loadBalance)
     const get = {space, partitions, ids, projection, loadBalance, context}

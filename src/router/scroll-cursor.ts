@@ -45,25 +45,25 @@ export function readCursor(cursor: string, scope: ScrollScope): ScrollPosition {
   const [written, ofSpace, ofPartitions, ofSelection, ...position] = text.split('.')
   const isWhole = cursor === `${text}.${digest(text)}`
   if (isWhole && written !== version) {
-    throw unusable(
+    throw paramError(
       'a later version of the program has written the cursor: send the request to a router of that version',
     )
   }
   if (!isWhole || position.length !== parts - 5)
-    throw unusable('the cursor is not as a scroll has returned it: send the whole text, unchanged')
+    throw paramError('the cursor is not as a scroll has returned it: send the whole text, unchanged')
   const {space, partitions, selection} = digestsOf(scope)
   if (ofSpace !== space) {
-    throw unusable(
+    throw paramError(
       'the cursor belongs to another space, or to a deleted one of the same name, or a field was dropped or widened: begin without a cursor',
     )
   }
   if (ofSelection !== selection) {
-    throw unusable(
+    throw paramError(
       'the cursor belongs to a scroll with other filters or partitions: repeat those of the first request, or begin without a cursor',
     )
   }
   if (ofPartitions !== partitions) {
-    throw unusable(
+    throw paramError(
       'the documents of the space have moved to other partitions since the scroll began: begin without a cursor',
     )
   }
@@ -90,8 +90,4 @@ function digestsOf({cluster, space, selection}: ScrollScope) {
 
 function digest(text: string): string {
   return crc32(text).toString(36)
-}
-
-function unusable(reason: string) {
-  return paramError(reason)
 }

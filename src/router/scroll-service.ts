@@ -9,22 +9,19 @@
  * All of the state is in the cursor, so a page can be requested again, from any router.
  */
 
-import type {Filter} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {paramError} from '../errors/coded-error.js'
 import {AnswerSize, documentBytes} from '../rpc/answer-size.js'
-import type {WireProjection} from '../rpc/ps-messages.js'
 import {DocumentView} from './document-view.js'
 import {withKeyFilter} from './key-filter.js'
 import {refusing} from './refusal.js'
 import {type LoadBalance, readLoadBalance} from './replica-choice.js'
 import type {RouterParts} from './router-parts.js'
 import {readCursor, type ScrollPosition, writeCursor} from './scroll-cursor.js'
-import {filterOf, partitionsOf, projectionOf, type SearchRequest} from './search-request.js'
+import {filterOf, partitionsOf, projectionOf, type SearchRequest, type SpaceRead} from './search-request.js'
 import type {SpaceNames} from './space-lookup.js'
 
 type Selection = 'filter' | 'fields' | 'vectorValue' | 'partitionId' | 'partitionNames' | 'loadBalance'
@@ -41,14 +38,10 @@ export interface ScrollReply {
   readonly cursor: string | null
 }
 
-interface Scroll {
-  readonly space: Space
-  readonly filter: Filter | null
-  readonly projection: WireProjection
+interface Scroll extends SpaceRead {
   readonly partitions: readonly PartitionId[]
   readonly limit: number
   readonly loadBalance: LoadBalance
-  readonly context: RequestContext
 }
 
 const {max: limitMax} = limits.page

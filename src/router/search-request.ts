@@ -8,6 +8,7 @@ import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
 import {asText, isObject, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
+import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireProjection} from '../rpc/ps-messages.js'
@@ -50,6 +51,14 @@ export interface SearchRequest extends SpaceNames {
   readonly cursor?: string | undefined
   /** Whether a delete by filter goes on until nothing matches. */
   readonly all?: boolean
+}
+
+/** What a request reads, after it was checked against its space. */
+export interface SpaceRead {
+  readonly space: Space
+  readonly filter: Filter | null
+  readonly projection: WireProjection
+  readonly context: RequestContext
 }
 
 export type PlacedSortKey = SortKey & TypedPlace

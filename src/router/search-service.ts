@@ -17,7 +17,7 @@ import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import {isLargeRead} from '../rpc/call-cost.js'
-import type {WireProjection, WireSearch} from '../rpc/ps-messages.js'
+import type {WireSearch} from '../rpc/ps-messages.js'
 import {bytesOfStep, renderedList} from './answer-steps.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {type DocumentJson, renderFacetValue} from './document-view.js'
@@ -37,7 +37,7 @@ import {type Diversity, diversified, readDiversity} from './search-diversity.js'
 import {SearchExplanation, type SearchedField} from './search-explanation.js'
 import {type Grouping, readGrouping, searchGroups} from './search-groups.js'
 import {hasPieces, searchPieces} from './search-pieces.js'
-import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest} from './search-request.js'
+import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest, type SpaceRead} from './search-request.js'
 import {readTextQueries, type SearchedText} from './text-queries.js'
 import {searchTexts} from './text-search.js'
 
@@ -50,12 +50,9 @@ export interface SearchReply extends PartialFailure {
   readonly ignored?: readonly string[]
 }
 
-interface Search {
+interface Search extends SpaceRead {
   readonly request: SearchRequest
-  readonly space: Space
   readonly partitions: readonly PartitionId[]
-  readonly projection: WireProjection
-  readonly filter: WireSearch['filter']
   readonly query: QueryVectors
   /** Whether it is made in pieces. */
   readonly hasPieces: boolean
@@ -67,7 +64,6 @@ interface Search {
   readonly grouping: Grouping | null
   readonly diversity: Diversity | null
   readonly params: WireSearch['params']
-  readonly context: RequestContext
   readonly explanation: SearchExplanation | null
   /** Present if the documents are read after the search. */
   readonly page: PageDocuments | null

@@ -8,28 +8,21 @@ import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import type {SortedQuery} from '../engine/engine.js'
 import {comparePositions, type SortPosition} from '../engine/sort-keys.js'
-import type {Filter, StoredDocument} from '../entity/document.js'
+import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {jsonOrNull, parseJson, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
-import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import {AnswerSize} from '../rpc/answer-size.js'
-import type {WireProjection} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {windowOf} from './merge.js'
 import {refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
-import {partitionsOf, type SearchRequest} from './search-request.js'
+import {partitionsOf, type SearchRequest, type SpaceRead} from './search-request.js'
 
-export interface Query {
+export interface Query extends SpaceRead {
   readonly request: SearchRequest
-  readonly space: Space
-  readonly filter: Filter | null
-  readonly projection: WireProjection
-  readonly context: RequestContext
 }
 
 type Position = SortPosition & {readonly partition: number}

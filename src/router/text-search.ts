@@ -12,27 +12,24 @@ import {sumStatistics, type TextStatistics, textScorer} from '../engine/text/tex
 import {both} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {AnswerSize} from '../rpc/answer-size.js'
 import type {PsRequest, PsResponse} from '../rpc/ps-api.js'
-import {onlyIds, type WireProjection, type WireSearch} from '../rpc/ps-messages.js'
+import {onlyIds} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
-import {type HitList, mergeHits} from './merge.js'
-import {type ItemOutcome, outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
+import type {FoundHits} from './hybrid-search.js'
+import {mergeHits} from './merge.js'
+import {type ItemOutcome, outcomesOf, partialAnswers} from './outcome.js'
 import type {PageDocuments} from './page-documents.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import type {SearchExplanation} from './search-explanation.js'
+import type {SpaceRead} from './search-request.js'
 import type {SearchedText} from './text-queries.js'
 
-export interface SearchedSpace {
-  readonly space: Space
+export interface SearchedSpace extends SpaceRead {
   readonly partitions: readonly PartitionId[]
-  readonly filter: WireSearch['filter']
-  readonly projection: WireProjection
   readonly loadBalance: string
-  readonly context: RequestContext
   readonly explanation: SearchExplanation | null
   readonly page: PageDocuments | null
   readonly isLarge?: boolean
@@ -49,7 +46,7 @@ export async function searchTexts(
   {space, partitions, filter, projection, context, explanation, page, ...search}: SearchedSpace,
   topK: number,
   size: AnswerSize,
-): Promise<{readonly hits: HitList; readonly failure: PartialFailure}> {
+): Promise<FoundHits> {
   if (topK > textHitsMax) throw paramError(`a search with texts reaches ${textHitsMax} documents, offset included`)
   const loadBalance = readLoadBalance(search.loadBalance)
   const query = {field, text, leader: loadBalance === 'leader', isPiece: search.isLarge === true}

@@ -1,12 +1,11 @@
 /** Access rules of routes beyond the privilege of their path: for confined roles, keys with a filter and storage limits. `test/e2e/teams.deep.test.ts` tries all routes. */
 import type {Account, Scope} from '../../entity/account.js'
 import type {Db} from '../../entity/db.js'
+import type {RequestTarget} from '../exchange.js'
 import {JsonReader} from '../json-reader.js'
 import type {RoutePrivilege} from '../privilege.js'
 
-export interface RuleRequest {
-  readonly params: Readonly<Record<string, string>>
-  readonly query: Readonly<Record<string, string | undefined>>
+export interface RuleRequest extends Pick<RequestTarget, 'params' | 'query'> {
   readonly body: unknown
 }
 

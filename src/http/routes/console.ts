@@ -12,6 +12,7 @@ import type {Account} from '../../entity/account.js'
 import {getOrMake} from '../../entity/maps.js'
 import type {Router} from '../../router/router.js'
 import type {App} from '../app.js'
+import {jsonContentType} from '../exchange.js'
 import {RawReply, type RouteRequest, route} from '../route.js'
 
 export interface ConsoleFile {
@@ -99,9 +100,8 @@ export function consoleRoutes(app: App, {proxy}: Pick<Router, 'proxy'>, console:
 }
 
 async function json(request: RouteRequest, text: string): Promise<RawReply> {
-  const type = 'application/json; charset=utf-8'
-  if (text.length < compressFromBytes || !takesGzip(request)) return new RawReply(200, text, type)
-  return new RawReply(200, await compress(text, {level: 1}), type, {'Content-Encoding': 'gzip'})
+  if (text.length < compressFromBytes || !takesGzip(request)) return new RawReply(200, text)
+  return new RawReply(200, await compress(text, {level: 1}), jsonContentType, {'Content-Encoding': 'gzip'})
 }
 
 function takesGzip({headers: {'accept-encoding': encodings = ''}}: RouteRequest): boolean {
