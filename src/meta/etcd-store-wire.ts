@@ -37,11 +37,6 @@ export function prefixRange(prefix: string): {readonly key: Buffer; readonly ran
   return {key, range_end: end}
 }
 
-/** The first possible key after `key`, with which the next page begins. */
-export function successor(key: Uint8Array): Buffer {
-  return Buffer.concat([key, Buffer.alloc(1)])
-}
-
 export function keyValueOf(kv: IKeyValue): KeyValue {
   return {
     key: utf8.decode(kv.key),

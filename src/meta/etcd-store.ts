@@ -13,17 +13,11 @@
  * - Ranges are read in pages at the revision of the first page, so no reply grows with the cluster.
  */
 import {EtcdLeaseInvalidError} from 'etcd3'
+import {successor} from './embedded/key-range.js'
 import {EtcdCalls, type EtcdEnv, type EtcdStoreOptions, type Send} from './etcd-store-calls.js'
 import {EtcdMaintenance} from './etcd-store-maintenance.js'
 import {EtcdWatch} from './etcd-store-watch.js'
-import {
-  keyValueOf,
-  prefixRange,
-  successor,
-  transactionRequest,
-  transactionResult,
-  wireBytes,
-} from './etcd-store-wire.js'
+import {keyValueOf, prefixRange, transactionRequest, transactionResult, wireBytes} from './etcd-store-wire.js'
 import {
   type CallOptions,
   type EtcdMemberReport,

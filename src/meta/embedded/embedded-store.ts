@@ -34,7 +34,7 @@ import {
 } from '../store.js'
 import {CompactedFault, EtcdFault} from './faults.js'
 import {GrpcServer, type Listen} from './grpc/server.js'
-import {keysWithPrefix, singleKey} from './key-range.js'
+import {keysWithPrefix, singleKey, successor} from './key-range.js'
 import {type MvccEnv, type MvccOptions, MvccStore, servedEtcdVersion} from './mvcc-store.js'
 import {everythingOf} from './requests.js'
 import {storedKeyValue, transactionResultOf, txnOfTransaction, watchEventOf} from './terms.js'
@@ -75,7 +75,7 @@ export class EmbeddedStore implements MetaStore {
       env.log.error('meta.embedded.failed', {detail})
       fail(new CodedError('INTERNAL_ERROR', detail, {outcome: 'unknown', cause: reason}))
     })
-    this.#server = options.listen === undefined ? null : new GrpcServer(this.#mvcc, options.listen, env.clock)
+    this.#server = options.listen === undefined ? null : new GrpcServer(this.#mvcc, options.listen)
   }
 
   /** Throws DATA_DIR_LOCKED, DATA_DIR_UNWRITABLE, DATA_CORRUPT or PORT_TAKEN. Nothing is left open then. */
@@ -132,7 +132,7 @@ export class EmbeddedStore implements MetaStore {
       yield {kvs: reply.records.map(storedKeyValue), revision}
       const last = reply.records.at(-1)
       if (!reply.more || last === undefined) return
-      range = {key: Buffer.concat([last.key, Buffer.alloc(1)]), end: range.end}
+      range = {key: successor(last.key), end: range.end}
     }
   }
 

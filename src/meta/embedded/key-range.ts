@@ -19,7 +19,7 @@ export function contains(range: KeyRange, key: Buffer): boolean {
   return range.key.compare(key) <= 0 && (isUnbounded(range) || key.compare(range.end) < 0)
 }
 
-function isUnbounded(range: KeyRange): boolean {
+export function isUnbounded(range: KeyRange): boolean {
   return range.end.equals(unbounded)
 }
 
@@ -27,6 +27,11 @@ function isUnbounded(range: KeyRange): boolean {
 export function bounds(range: KeyRange): {readonly start: Buffer; readonly end?: Buffer} {
   const start = range.key.length === 0 ? unbounded : range.key
   return isUnbounded(range) ? {start} : {start, end: range.end}
+}
+
+/** The first possible key after `key`, with which the next page begins. */
+export function successor(key: Uint8Array): Buffer {
+  return Buffer.concat([key, Buffer.alloc(1)])
 }
 
 export function singleKey(key: Buffer | string): KeyRange {

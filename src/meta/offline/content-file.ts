@@ -14,16 +14,12 @@ export interface ContentFileOptions {
 /** Errors: DATA_CORRUPT, META_COMPACTED, NOT_FOUND; each names the file. */
 export function readContent(bytes: Uint8Array, {path, revision}: ContentFileOptions): MetaContent {
   try {
-    return contentIn(bytes, revision)
+    return formatOf(bytes) === 'etcd snapshot' ? readEtcdSnapshot(bytes, revision) : readMetaBackup(bytes, revision)
   } catch (thrown) {
     if (!(thrown instanceof CodedError)) throw thrown
     const {errorName, detail, hint} = thrown
     throw new CodedError(errorName, `${path}: ${detail}`, {cause: thrown, ...(hint === undefined ? {} : {hint})})
   }
-}
-
-function contentIn(bytes: Uint8Array, revision: number | null): MetaContent {
-  return formatOf(bytes) === 'etcd snapshot' ? readEtcdSnapshot(bytes, revision) : readMetaBackup(bytes, revision)
 }
 
 export function formatOf(bytes: Uint8Array): 'etcd snapshot' | 'backup' {

@@ -12,7 +12,6 @@ import {
   type sendUnaryData,
   type UntypedServiceImplementation,
 } from '@grpc/grpc-js'
-import type {Clock} from '../../../env/clock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {EtcdFault} from '../faults.js'
 import {type MvccStore, servedEtcdVersion} from '../mvcc-store.js'
@@ -55,7 +54,6 @@ export class GrpcServer {
   constructor(
     readonly mvcc: MvccStore,
     readonly listen: Listen,
-    readonly clock: Clock,
   ) {
     this.#server = new Server({
       'grpc.max_receive_message_length': mvcc.options.requestBytesMax + messageOverheadBytes,
@@ -84,7 +82,7 @@ export class GrpcServer {
   async stop(): Promise<void> {
     for (const stream of this.#streams) stream.emit('error', new EtcdFault('stopped'))
     await new Promise<void>((resolve) => {
-      const grace = this.clock.after(stopGraceMs, resolve)
+      const grace = this.mvcc.env.clock.after(stopGraceMs, resolve)
       this.#server.tryShutdown(() => {
         grace.cancel()
         resolve()
@@ -128,7 +126,7 @@ export class GrpcServer {
     return {
       Watch: (call: Stream) => {
         this.#track(call)
-        new WatchStream(this.mvcc, call, this.clock).start()
+        new WatchStream(this.mvcc, call).start()
       },
     }
   }
@@ -169,7 +167,7 @@ export class GrpcServer {
       clientUrls: [`${this.listen.credentials === undefined ? 'http' : 'https'}://${this.address}`],
     })
     return {
-      ...refused('Cluster', 'needsEtcd'),
+      ...refused('Cluster'),
       MemberList: unary(() => ({header: this.#header(), members: [member()]})),
     }
   }
@@ -189,7 +187,7 @@ export class GrpcServer {
       }
     }
     return {
-      ...refused('Maintenance', 'needsEtcd'),
+      ...refused('Maintenance'),
       Status: unary(status),
       Alarm: unary(() => ({header: this.#header()})),
     }
@@ -197,7 +195,7 @@ export class GrpcServer {
 
   #auth(): UntypedServiceImplementation {
     return {
-      ...refused('Auth', 'needsEtcd'),
+      ...refused('Auth'),
       Authenticate: unary<{name: string; password: string}>(async ({name, password}, call) => ({
         token: await this.#access.authenticate(name, password, call.getPeer().replace(/:\d+$/, '')),
         header: this.#header(),
@@ -232,9 +230,9 @@ function unary<Request extends object>(
   }
 }
 
-function refused(service: string, fault: 'needsEtcd'): UntypedServiceImplementation {
+function refused(service: string): UntypedServiceImplementation {
   const refuse = unary(() => {
-    throw new EtcdFault(fault)
+    throw new EtcdFault('needsEtcd')
   })
   return Object.fromEntries((unservedMethods[service] ?? []).map((method) => [method, refuse]))
 }

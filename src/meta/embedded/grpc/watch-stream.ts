@@ -5,9 +5,9 @@
  * kept in memory. All later events stay in the history.
  */
 import type {ServerDuplexStream} from '@grpc/grpc-js'
-import type {Clock, Timer} from '../../../env/clock.js'
+import type {Timer} from '../../../env/clock.js'
 import {CompactedFault} from '../faults.js'
-import type {KeyRange} from '../key-range.js'
+import {isSingleKey, isUnbounded, type KeyRange} from '../key-range.js'
 import type {ChangeBatch, MvccStore} from '../mvcc-store.js'
 import type {KeyRevision} from '../record.js'
 import {eventMessage, headerOf, keyRangeOf, type WireWatchCreate, type WireWatchRequest} from './wire.js'
@@ -37,7 +37,6 @@ export class WatchStream {
   constructor(
     readonly mvcc: MvccStore,
     readonly call: ServerDuplexStream<object, object>,
-    readonly clock: Clock,
   ) {}
 
   start(): void {
@@ -88,9 +87,9 @@ export class WatchStream {
     void this.#follow(watch, from)
   }
 
-  #refusal({key, end}: KeyRange, id: string): string | null {
-    const isUnbounded = end.length === 1 && end[0] === 0
-    if (end.length > 0 && !isUnbounded && key.compare(end) >= 0) return 'mvcc: watcher range is empty'
+  #refusal(range: KeyRange, id: string): string | null {
+    const isEmpty = !isSingleKey(range) && !isUnbounded(range) && range.key.compare(range.end) >= 0
+    if (isEmpty) return 'mvcc: watcher range is empty'
     if (this.#watches.has(id)) return 'mvcc: duplicate watch ID provided on the WatchStream'
     return this.#watches.size < watchesMax ? null : `more than ${watchesMax} watches on one stream`
   }
@@ -147,7 +146,7 @@ export class WatchStream {
   }
 
   #armProgress(): void {
-    this.#progress = this.clock.after(progressMs, () => {
+    this.#progress = this.mvcc.env.clock.after(progressMs, () => {
       for (const {id, options, through} of this.#watches.values()) {
         if (options.progressNotify) this.#report(id, Math.min(through, this.mvcc.revision))
       }

@@ -151,7 +151,7 @@ function operationOf(wire: WireOperation): EtcdOperation {
   }
 }
 
-export function keyRangeOf({key, end}: {readonly key: Buffer; readonly end: Buffer}): KeyRange {
+export function keyRangeOf({key, end}: KeyRange): KeyRange {
   return {key, end}
 }
 
