@@ -17,7 +17,7 @@
 import type {Config} from '../config/config.js'
 import type {OldEngine} from '../conversion/old-engine.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
-import {type NodeId, partitionId} from '../entity/ids.js'
+import type {NodeId} from '../entity/ids.js'
 import type {Sentence} from '../entity/sentence.js'
 import type {BuildVersion, Registration, Server} from '../entity/server.js'
 import type {Env} from '../env/env.js'
@@ -349,7 +349,7 @@ export class PartitionServer {
       directory: raftDirectory(directories[0] ?? ''),
       ...(segmentBytes === undefined ? {} : {segmentBytes}),
       onFatal,
-      partitions: async () => (await partitionsOnDisk(env.disk, directories)).map(partitionId),
+      partitions: () => partitionsOnDisk(env.disk, directories),
     }).catch(async (thrown: unknown) => {
       throw await withAdvice(thrown, env.disk, {directories, node: nodeId, registration})
     })

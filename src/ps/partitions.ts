@@ -12,12 +12,13 @@
  */
 
 import {availableParallelism} from 'node:os'
-import {type PartitionId, partitionId} from '../entity/ids.js'
+import type {PartitionId} from '../entity/ids.js'
 import {getOrMake} from '../entity/maps.js'
 import {everyPartition} from '../entity/partition-change.js'
 import type {PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
 import {isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
+import {someAtOnce} from '../env/tasks/some-at-once.js'
 import {CodedError, refused, toCodedError} from '../errors/coded-error.js'
 import type {HighestIds} from '../meta/highest-ids.js'
 import type {PsRequest} from '../rpc/ps-api.js'
@@ -74,7 +75,7 @@ export class Partitions {
     await this.#ownFiles.start()
     const listed = new Set(registration.p_ids)
     const orphans: Orphan[] = []
-    for (const id of (await partitionsOnDisk(env.disk, config.global.data)).map(partitionId)) {
+    for (const id of await partitionsOnDisk(env.disk, config.global.data)) {
       const lifecycle = this.#newLifecycle(id)
       const {files} = lifecycle
       if (await files.isDiscarded()) await this.#finish(id, () => lifecycle.removeFiles())
@@ -87,11 +88,7 @@ export class Partitions {
     for (const space of registration.spaces) {
       for (const {id} of everyPartition(space)) if (listed.has(id)) this.#lifecycle(id).listedSpace = space
     }
-    const waiting = [...listed]
-    const openNext = async () => {
-      for (let id = waiting.shift(); id !== undefined; id = waiting.shift()) await this.#reopen(id)
-    }
-    await Promise.all(Array.from({length: 2 * availableParallelism()}, openNext))
+    await someAtOnce(listed, 2 * availableParallelism(), (id) => this.#reopen(id))
     await this.#heldIds.noteDisk(env.disk, config.global.data, this.opened())
   }
 
@@ -274,7 +271,7 @@ export class Partitions {
   async unopened(): Promise<UnopenedReplica[]> {
     const {env, config, nodeId} = this.host
     const found: UnopenedReplica[] = []
-    for (const id of (await partitionsOnDisk(env.disk, config.global.data)).map(partitionId)) {
+    for (const id of await partitionsOnDisk(env.disk, config.global.data)) {
       const lifecycle = this.#lifecycles.get(id)
       if (lifecycle?.partition != null) continue
       const files = PartitionFiles.of(env.disk, config.global.data, id)

@@ -13,28 +13,17 @@
 import {join} from 'node:path'
 import {type ConvertedFiles, convertDocuments, type DocumentConversion} from '../../conversion/convert-documents.js'
 import type {OldDocuments, OldEngine} from '../../conversion/old-engine.js'
-import type {OpenReplicaEngine} from '../../engine/engine.js'
 import type {Env} from '../../env/env.js'
 import {fileSummaries, firstDifference} from '../../env/files/file-summary.js'
 import {isDamage} from '../../env/files/sealed-file.js'
-import type {Log} from '../../env/log.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
-import type {GroupLog} from '../../raftstore/log.js'
-import type {Checkpoints} from '../checkpoint/checkpoints.js'
-import {gap, startCandidates} from '../recovery/restore.js'
+import {gap, type RestoreFrom, startCandidates} from '../recovery/restore.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
 import {assertDiskRoom} from '../server/resources.js'
 import {cleanStopPath, type FoundState, oldCleanStop, statesOf} from './old-states.js'
 
-export interface ConversionParts {
+export interface ConversionParts extends Omit<RestoreFrom, 'env'> {
   readonly env: Pick<Env, 'disk' | 'clock'>
-  readonly files: PartitionFiles
-  readonly checkpoints: Checkpoints
-  readonly log: GroupLog
-  /** The last entry that the log has lost; 0 if none. */
-  readonly lostThrough: number
-  readonly events: Log
-  readonly openEngine: OpenReplicaEngine
   readonly oldEngine: OldEngine
 }
 

@@ -10,7 +10,8 @@ import {dirname, join} from 'node:path'
 import {manifestName} from '../../engine/segments/manifest.js'
 import type {Disk} from '../../env/disk.js'
 import {type FileSummary, fileSummaries} from '../../env/files/file-summary.js'
-import {isDamage, readSealed} from '../../env/files/sealed-file.js'
+import {readSealed} from '../../env/files/sealed-file.js'
+import {tolerating} from '../../errors/coded-error.js'
 import {type Checkpoint, type Checkpoints, engineDirectoryOf} from '../checkpoint/checkpoints.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
 import type {SavedImage} from '../state/partition-state-machine.js'
@@ -85,8 +86,5 @@ export async function statesOf(partition: PartitionFiles, checkpoints: Checkpoin
 }
 
 function readable<T extends object>(disk: Disk, path: string): Promise<T | null> {
-  return readSealed<T>(disk, path).catch((thrown: unknown) => {
-    if (isDamage(thrown)) return null
-    throw thrown
-  })
+  return readSealed<T>(disk, path).catch(tolerating('DATA_CORRUPT', null))
 }

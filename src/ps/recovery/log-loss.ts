@@ -8,8 +8,7 @@
 
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
-import {isDamage} from '../../env/files/sealed-file.js'
-import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
 import type {GroupDamage} from '../../raftstore/wal/survey.js'
 import type {LogLoss} from '../../rpc/ps-messages.js'
 import {adoptCleanStop} from '../conversion/old-states.js'
@@ -104,8 +103,8 @@ function lossOf({lost, mayLackEntries}: GroupDamage): string {
 async function intactImage({checkpoints}: DamagedReplicaParts, atLeast: number): Promise<SavedImage | null> {
   for (const checkpoint of await checkpoints.list()) {
     if (checkpoint.appliedIndex < atLeast) continue
-    const fault = await checkpoints.verify(checkpoint).then(() => null, faultOf)
-    if (fault === null) return checkpoints.image(checkpoint)
+    const verified = await checkpoints.verify(checkpoint).catch(tolerating('DATA_CORRUPT', null))
+    if (verified !== null) return checkpoints.image(checkpoint)
   }
   return null
 }
@@ -113,8 +112,8 @@ async function intactImage({checkpoints}: DamagedReplicaParts, atLeast: number):
 /** Returns the newest readable checkpoint; its engine may still be damaged. */
 async function newestImage({checkpoints}: DamagedReplicaParts): Promise<SavedImage | null> {
   for (const checkpoint of await checkpoints.list()) {
-    const image = await checkpoints.image(checkpoint).catch(faultOf)
-    if (!(image instanceof Error)) return image
+    const image = await checkpoints.image(checkpoint).catch(tolerating('DATA_CORRUPT', null))
+    if (image !== null) return image
   }
   return null
 }
@@ -127,9 +126,4 @@ async function othersOf(parts: DamagedReplicaParts): Promise<readonly NodeId[]> 
   // Images of earlier versions have no membership.
   const voters = image === null ? [] : (image.membership ?? firstMembership(id, image.space, host.nodeId)).voters
   return [...listed, ...voters].filter((node) => node !== host.nodeId)
-}
-
-function faultOf(thrown: unknown): Error {
-  if (isDamage(thrown)) return thrown as Error
-  throw thrown
 }

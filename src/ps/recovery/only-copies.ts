@@ -4,7 +4,7 @@
  * which cannot.
  */
 
-import {type NodeId, type PartitionId, partitionId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import {joined, sentence, type Text} from '../../entity/sentence.js'
 import type {Registration} from '../../entity/server.js'
@@ -43,7 +43,7 @@ export async function withAdvice(
   data: Omit<StrandedData, 'partitions'>,
 ): Promise<unknown> {
   if (!(thrown instanceof CodedError) || thrown.errorName !== 'DATA_CORRUPT') return thrown
-  const partitions = (await partitionsOnDisk(disk, data.directories)).map(partitionId)
+  const partitions = await partitionsOnDisk(disk, data.directories)
   const {detail, facts} = thrown
   return new CodedError('DATA_CORRUPT', detail, {
     hint: keepData({...data, partitions}),

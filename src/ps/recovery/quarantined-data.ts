@@ -1,6 +1,7 @@
 /** A server's quarantine, which holds data that is no longer used: removed replicas and damaged logs. */
 
 import {join} from 'node:path'
+import {addTo} from '../../entity/maps.js'
 import type {QuarantinedData} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
@@ -41,8 +42,7 @@ export async function bySpace(disk: Disk, data: readonly QuarantinedData[]): Pro
   for (const item of data) {
     const {partition_id: id, directory} = item
     const owner = id === null ? null : await storedOwner(new PartitionFiles(disk, directory, id))
-    const key = `${owner?.id} ${owner?.uuid}`
-    groups.set(key, [...(groups.get(key) ?? []), item])
+    addTo(groups, `${owner?.id} ${owner?.uuid}`, item)
   }
   return [...groups.values()]
 }

@@ -4,7 +4,7 @@
  */
 import {join} from 'node:path'
 import type {Config} from '../../config/config.js'
-import {type PartitionId, partitionId} from '../../entity/ids.js'
+import type {PartitionId} from '../../entity/ids.js'
 import type {QuarantinedReplica} from '../../entity/report.js'
 import {isSameSpace, type SpaceIdentity} from '../../entity/space.js'
 import type {Disk} from '../../env/disk.js'
@@ -64,7 +64,7 @@ export async function onFullDisks(disk: Disk, {data, resource_limit_rate}: Confi
   for (const root of data)
     if (isExhausted([await diskRoom(disk, root)], resource_limit_rate - reservedShare)) full.push(root)
   const copies = (await listQuarantined(disk, full)).map(({partition_id}) => partition_id)
-  return [...copies, ...(await partitionsOnDisk(disk, full)).map(partitionId)]
+  return [...copies, ...(await partitionsOnDisk(disk, full))]
 }
 
 /** A new replica makes a shelved one outdated, which stays in quarantine like any other. */

@@ -4,7 +4,7 @@
  * checkpoint. Nothing is changed.
  */
 import {join} from 'node:path'
-import {type PartitionId, partitionId} from '../../entity/ids.js'
+import type {PartitionId} from '../../entity/ids.js'
 import {asText, isObject, jsonOrNull} from '../../entity/json.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
@@ -14,7 +14,7 @@ import {verifyLog} from '../../raftstore/wal/verification.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
 import {cleanStopPath} from '../conversion/old-states.js'
 import {PartitionFiles, partitionsOnDisk} from '../replica/partition-files.js'
-import {raftDirectory, readIdentity} from '../server/node-identity.js'
+import {identityPath, raftDirectory, readIdentity} from '../server/node-identity.js'
 
 export interface VerifiedFile {
   readonly what: 'identity' | 'log' | 'state' | 'checkpoint' | 'engine' | 'partition'
@@ -31,7 +31,7 @@ export interface VerifiedFile {
 }
 
 export async function* verifyDirectory(disk: Disk, root: string): AsyncGenerator<VerifiedFile> {
-  const identity = join(root, 'server_meta.txt')
+  const identity = identityPath(root)
   if (await disk.exists(identity)) {
     yield await verified({what: 'identity', partition: null, path: identity}, async () => {
       await readIdentity(disk, root, await clusterIn(disk, identity))
@@ -43,7 +43,7 @@ export async function* verifyDirectory(disk: Disk, root: string): AsyncGenerator
     yield {what: 'log', partition: null, path, bytes, state, fault}
   }
   for (const id of await partitionsOnDisk(disk, [root])) {
-    const files = new PartitionFiles(disk, root, partitionId(id))
+    const files = new PartitionFiles(disk, root, id)
     if (!(await files.isDiscarded())) yield* verifyPartition(files)
   }
 }

@@ -157,7 +157,8 @@ export class DocumentCopying {
     await Promise.all(
       [...parts].map(async ([partitionId, part]) => {
         const target = targets.find(({partition}) => partition === partitionId)
-        if (target === undefined) throw noLeader(partitionId)
+        if (target === undefined)
+          throw new CodedError('PARTITION_NO_LEADER', `partition:[${partitionId}]`, {retryable: true})
         const taken = {documents: encodeDocuments(part.documents), gone: part.gone}
         const request = {partitionId, owner: identityOf(state.space), source, since, until, ...taken}
         await rpc.call(target, 'takeDocuments', request, {timeoutMs: takeTimeoutMs, signal})
@@ -173,8 +174,4 @@ function roughBytes({fields, vectors}: Document): number {
 
 function lengthOf(value: FieldValue): number {
   return Array.isArray(value) ? value.join().length : typeof value === 'string' ? value.length : 8
-}
-
-function noLeader(partition: PartitionId): CodedError {
-  return new CodedError('PARTITION_NO_LEADER', `partition:[${partition}]`, {retryable: true})
 }

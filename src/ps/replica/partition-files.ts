@@ -13,12 +13,13 @@
  */
 
 import {join} from 'node:path'
-import type {PartitionId} from '../../entity/ids.js'
+import {type PartitionId, partitionId} from '../../entity/ids.js'
 import {isObject, jsonOrNull} from '../../entity/json.js'
 import type {QuarantinedReplica} from '../../entity/report.js'
 import type {Space, SpaceConfig} from '../../entity/space.js'
 import type {Disk} from '../../env/disk.js'
-import {isDamage, readSealed, writeSealed} from '../../env/files/sealed-file.js'
+import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
+import {tolerating} from '../../errors/coded-error.js'
 import type {JoinPoint} from '../../raft/join-point.js'
 import {encodeJson, writeJson} from './json-file.js'
 
@@ -41,6 +42,7 @@ export interface CleanStop {
 }
 
 const joiningMark = {isJoining: true}
+const absentIfDamaged = tolerating('DATA_CORRUPT', null)
 
 export class PartitionFiles {
   readonly meta: string
@@ -192,18 +194,13 @@ export class PartitionFiles {
   }
 }
 
-function absentIfDamaged(thrown: unknown): null {
-  if (isDamage(thrown)) return null
-  throw thrown
-}
-
 /** Returns the ids of all partitions that have files below the data directories, in ascending order. */
-export async function partitionsOnDisk(disk: Disk, directories: readonly string[]): Promise<number[]> {
+export async function partitionsOnDisk(disk: Disk, directories: readonly string[]): Promise<PartitionId[]> {
   const found = new Set<number>()
   for (const directory of directories) {
     for (const kind of ['meta', 'data']) {
       for (const name of await disk.list(join(directory, kind))) if (/^\d+$/.test(name)) found.add(Number(name))
     }
   }
-  return [...found].sort((a, b) => a - b)
+  return [...found].sort((a, b) => a - b).map(partitionId)
 }

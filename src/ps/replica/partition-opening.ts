@@ -11,21 +11,20 @@ import type {Log} from '../../env/log.js'
 import type {Pool} from '../../env/tasks/pool.js'
 import {type Membership, membershipOf} from '../../raft/membership.js'
 import {RaftReplica} from '../../raftstore/group/raft-replica.js'
-import type {GroupLog, SharedLog} from '../../raftstore/log.js'
+import type {SharedLog} from '../../raftstore/log.js'
 import type {RaftHost} from '../../raftstore/raft-host.js'
 import type {AppliedState} from '../../raftstore/state-machine.js'
 import type {LogDamage} from '../../raftstore/wal/log-damage.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
 import {PartitionReads} from '../calls/partition-reads.js'
 import {WriteConfirmation} from '../calls/write-confirmation.js'
-import type {Checkpoints} from '../checkpoint/checkpoints.js'
 import {releaseIndex} from '../checkpoint/log-release.js'
 import {LogShipping} from '../checkpoint/log-shipping.js'
 import {PartitionCheckpointing} from '../checkpoint/partition-checkpointing.js'
-import {PartitionSnapshots, type Peers} from '../checkpoint/partition-snapshots.js'
+import {PartitionSnapshots, type PartitionSnapshotsParts, type Peers} from '../checkpoint/partition-snapshots.js'
 import type {ConversionTurns} from '../conversion/conversion-turns.js'
 import {assertReadsCheckpoint} from '../conversion/old-members.js'
-import {type Restored, restoreState} from '../recovery/restore.js'
+import {type Restored, type RestoreFrom, restoreState} from '../recovery/restore.js'
 import {DocumentCopying} from '../repartition/document-copying.js'
 import {WriteRoom} from '../server/resources.js'
 import {
@@ -76,23 +75,13 @@ export interface PartitionHost {
   readonly replayWaitMs?: () => number | null
 }
 
-export interface OpeningParts {
+export interface OpeningParts
+  extends Omit<RestoreFrom, 'env' | 'openEngine'>,
+    Pick<PartitionSnapshotsParts, 'checkpoint' | 'renew' | 'superseded'> {
   readonly id: PartitionId
   readonly host: PartitionHost
-  readonly files: PartitionFiles
-  readonly checkpoints: Checkpoints
-  readonly log: GroupLog
-  readonly events: Log
-  /** The last entry that the damaged log of the node has lost; 0 if none. */
-  readonly lostThrough: number
   /** Whether this node is the only member from now on, whatever the state says. */
   readonly isAlone: boolean
-  /** Makes a checkpoint if something has changed. */
-  checkpoint(): Promise<void>
-  /** Makes a checkpoint even if nothing has changed since the last one. */
-  renew(): Promise<void>
-  /** There is a newer state on disk, so the partition must be opened again. */
-  superseded(): void
 }
 
 export interface OpenPartition {

@@ -1,5 +1,6 @@
 /** The reports of a raft member to nodes outside its group: its own state and the progress of the others. */
 import type {Config} from '../../config/config.js'
+import type {NodeId} from '../../entity/ids.js'
 import {type Partition, ReplicaState} from '../../entity/partition.js'
 import type {RaftReport} from '../../raft/status.js'
 import type {ReplicaReport} from '../../rpc/ps-messages.js'
@@ -30,8 +31,8 @@ export function replicaStates(
   diffMax: number,
 ): Required<Pick<Partition, 'replicas' | 'status'>> {
   const match = new Map(members.map((member) => [member.node, member.match]))
-  const stateOf = (node: number) => {
-    const lag = node === id ? 0 : commit - (match.get(node as typeof id) ?? 0)
+  const stateOf = (node: NodeId) => {
+    const lag = node === id ? 0 : commit - (match.get(node) ?? 0)
     return lag < diffMax ? ReplicaState.ok : ReplicaState.notReady
   }
   return {

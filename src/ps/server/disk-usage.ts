@@ -1,5 +1,5 @@
 /** The disk usage of each partition on a server, including quarantined data. */
-import {type PartitionId, partitionId} from '../../entity/ids.js'
+import type {PartitionId} from '../../entity/ids.js'
 import type {PartitionBytes} from '../../entity/report.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {listQuarantined} from '../recovery/quarantine.js'
@@ -15,7 +15,7 @@ export async function diskUsage(
   for (const {partition_id: id, directory} of await listQuarantined(disk, roots)) {
     quarantined.set(id, (quarantined.get(id) ?? 0) + (await bytesBelow(disk, directory)))
   }
-  const present = (await partitionsOnDisk(disk, roots)).map(partitionId)
+  const present = await partitionsOnDisk(disk, roots)
   const ids = [...new Set([...present, ...quarantined.keys()])].sort((a, b) => a - b)
   const usage: PartitionBytes[] = []
   for (const id of ids) {

@@ -10,7 +10,7 @@ import type {Server, StartedServer} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
-import {LeaseKeeper, type LeaseState} from '../../meta/lease-keeper.js'
+import {LeaseKeeper} from '../../meta/lease-keeper.js'
 import {encodeRecord, type MetaRepository, putRecord} from '../../meta/repository.js'
 import type {Partitions} from '../partitions.js'
 import {isSameServer, liveElsewhere} from './own-record.js'
@@ -45,10 +45,6 @@ export class ServerHeartbeat {
       ttlSeconds: options.ttlSeconds,
       mayTake: (held) => isSameServer(held, server),
     })
-  }
-
-  get state(): LeaseState {
-    return this.#keeper.state
   }
 
   /** The time since the registration was renewed. */

@@ -1,5 +1,5 @@
 /** The highest ids that this server's replicas have or refer to, so that none of them is allocated again. */
-import {type NodeId, type PartitionId, partitionId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import type {Space} from '../../entity/space.js'
 import type {Disk} from '../../env/disk.js'
@@ -27,7 +27,7 @@ export class HeldIds {
   /** Reads what is on disk, in quarantine too. The spaces of open replicas need not be read. */
   async noteDisk(disk: Disk, roots: readonly string[], opened: readonly PartitionReplica[]): Promise<void> {
     const open = new Set(this.#noteOpened(opened))
-    const closed = (await partitionsOnDisk(disk, roots)).map(partitionId).filter((id) => !open.has(id))
+    const closed = (await partitionsOnDisk(disk, roots)).filter((id) => !open.has(id))
     const copies = await listQuarantined(disk, roots)
     for (const files of [
       ...closed.map((id) => PartitionFiles.of(disk, roots, id)),

@@ -12,9 +12,8 @@ import {everyPartition} from '../../entity/partition-change.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {highestStoredIds} from '../../meta/highest-ids.js'
-import type {MetaRepository} from '../../meta/repository.js'
+import {type MetaRepository, unchanged} from '../../meta/repository.js'
 import {lastIdIn} from '../../meta/sequence.js'
-import type {Compare} from '../../meta/store.js'
 
 /** Each conflict means that another server got an id at the same time. */
 const conflictsMax = 100
@@ -51,13 +50,12 @@ async function take(repository: MetaRepository, id: NodeId, signal: AbortSignal,
     const reason = `ids up to ${last} have already been used, and the earlier server with this id may return`
     throw refused(id, reason, sentence`for a new id, omit --node-id or use --node-id ${last + 1}`)
   }
-  const isUnchanged = (key: string, modRevision: number): Compare => ({key, target: 'modRevision', equals: modRevision})
   const {succeeded} = await store.transact(
     {
       compare: [
-        isUnchanged(sequence, kv?.modRevision ?? 0),
-        isUnchanged(keys.server(id), 0),
-        isUnchanged(keys.failServer(id), 0),
+        unchanged({key: sequence, modRevision: kv?.modRevision ?? 0}),
+        unchanged({key: keys.server(id), modRevision: 0}),
+        unchanged({key: keys.failServer(id), modRevision: 0}),
       ],
       then: [{type: 'put', key: sequence, value: String(id)}],
     },

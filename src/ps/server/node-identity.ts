@@ -12,7 +12,7 @@
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
-import {type NodeId, nodeId, partitionId} from '../../entity/ids.js'
+import {type NodeId, nodeId} from '../../entity/ids.js'
 import {joined, sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
@@ -75,7 +75,7 @@ async function readOwnFile(disk: Disk, directory: string, cluster: string): Prom
 async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFile): Promise<void> {
   const mark = await readMark(disk, directory)
   // Files of earlier versions have no log id. If there is data without a log, the log was lost.
-  const partitions = (await partitionsOnDisk(disk, [directory])).map(partitionId)
+  const partitions = await partitionsOnDisk(disk, [directory])
   const isWhole = LogId === undefined ? (await hasLog(disk, directory)) || partitions.length === 0 : mark === LogId
   if (isWhole) return
   const found = mark === null ? 'is missing' : 'belongs to another node'
@@ -90,7 +90,7 @@ async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFil
   })
 }
 
-async function hasLog(disk: Disk, directory: string): Promise<boolean> {
+export async function hasLog(disk: Disk, directory: string): Promise<boolean> {
   return (await disk.list(raftDirectory(directory))).some((name) => name.endsWith('.wal'))
 }
 

@@ -8,7 +8,7 @@ import {join} from 'node:path'
 import {sentence} from '../../entity/sentence.js'
 import {refused} from '../../errors/coded-error.js'
 import type {PartitionHost} from '../replica/partition-opening.js'
-import {identityPath, logMarkPath, raftDirectory, takeIdentity} from './node-identity.js'
+import {hasLog, identityPath, logMarkPath, raftDirectory, takeIdentity} from './node-identity.js'
 
 export class OwnFiles {
   /** Only files that existed at the start can be reported as deleted. */
@@ -31,7 +31,7 @@ export class OwnFiles {
   async start(): Promise<void> {
     const {disk} = this.host.env
     this.#hasMark = await disk.exists(logMarkPath(this.#directory))
-    this.#hasSegments = await this.#findsSegments()
+    this.#hasSegments = await hasLog(disk, this.#directory)
     this.#hasIdentity = await disk.exists(identityPath(this.#directory))
   }
 
@@ -63,14 +63,12 @@ export class OwnFiles {
   }
 
   async #missing(): Promise<string | null> {
+    const {disk} = this.host.env
     const mark = logMarkPath(this.#directory)
-    if (this.#hasMark && !(await this.host.env.disk.exists(mark))) return mark
-    return this.#hasSegments && !(await this.#findsSegments()) ? join(raftDirectory(this.#directory), '*.wal') : null
-  }
-
-  async #findsSegments(): Promise<boolean> {
-    const names = await this.host.env.disk.list(raftDirectory(this.#directory))
-    return names.some((name) => name.endsWith('.wal'))
+    if (this.#hasMark && !(await disk.exists(mark))) return mark
+    return this.#hasSegments && !(await hasLog(disk, this.#directory))
+      ? join(raftDirectory(this.#directory), '*.wal')
+      : null
   }
 
   async #keepIdentity(): Promise<void> {

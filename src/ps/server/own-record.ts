@@ -10,7 +10,7 @@ import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Server} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, tolerating} from '../../errors/coded-error.js'
 import {decodeRecord, type MetaRepository} from '../../meta/repository.js'
 import type {KeyValue} from '../../meta/store.js'
 
@@ -34,16 +34,11 @@ export async function whenIdIsFree(
   const key = repository.keys.server(self.name)
   const endsAt = clock.nowMs() + ttlSeconds * 1_000 + leaseGraceMs
   for (;;) {
-    const held = await repository.store.get(key, {signal}).catch(unanswered)
+    const held = await repository.store.get(key, {signal}).catch(tolerating('META_UNREACHABLE', undefined))
     if (held === null || (held !== undefined && isSameServer(held, self))) return
     if (held !== undefined && clock.nowMs() >= endsAt) throw liveElsewhere(repository, self.name)
     await clock.sleep(pollMs, signal)
   }
-}
-
-function unanswered(thrown: unknown): undefined {
-  if (thrown instanceof CodedError && thrown.errorName === 'META_UNREACHABLE') return undefined
-  throw thrown
 }
 
 /**
