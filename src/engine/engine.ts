@@ -29,13 +29,21 @@ export interface Hit {
   readonly score: number
 }
 
-export interface VectorSearch {
+/** What searches for vectors and for texts have in common. */
+interface FieldSearch {
   readonly field: string
-  /** One vector for each query, already normalised if the field requires it. */
-  readonly queries: readonly Float32Array[]
   /** The number of hits for each query. */
   readonly topK: number
   readonly filter: Filter | null
+  readonly projection: Projection
+  readonly notes?: SearchNotes | undefined
+  /** Who waits for the result. The engine stops when nobody does. */
+  readonly caller?: Caller | null
+}
+
+export interface VectorSearch extends FieldSearch {
+  /** One vector for each query, already normalised if the field requires it. */
+  readonly queries: readonly Float32Array[]
   /** Inclusive bounds on the score. */
   readonly minScore?: number
   readonly maxScore?: number
@@ -43,23 +51,13 @@ export interface VectorSearch {
   readonly exact: boolean
   /** Vearch's query-time parameters (`efSearch`, `nprobe`, …); unknown ones are ignored. */
   readonly params: Readonly<Record<string, unknown>>
-  readonly projection: Projection
-  readonly notes?: SearchNotes | undefined
-  /** Who waits for the result. The engine stops when nobody does. */
-  readonly caller?: Caller | null
 }
 
-export interface TextSearch {
-  /** A field with a full-text index. */
-  readonly field: string
+/** The field must have a full-text index. */
+export interface TextSearch extends FieldSearch {
   readonly text: string
   /** The statistics of all partitions, by which the hits are chosen. By default they are those of this engine. */
   readonly statistics?: TextStatistics | undefined
-  readonly topK: number
-  readonly filter: Filter | null
-  readonly projection: Projection
-  readonly notes?: SearchNotes | undefined
-  readonly caller?: Caller | null
 }
 
 export interface TextHit extends TextMatch {
@@ -117,16 +115,12 @@ export interface Counts {
   readonly facets: readonly Facet[]
 }
 
-export interface PageQuery {
-  /** Null selects every document. */
-  readonly filter: Filter | null
+export interface PageQuery extends Omit<FilterQuery, 'offset'> {
   /** Docids of the documents to read, from the first up to the one before `to`. */
   readonly from: number
   readonly to: number
   /** At least 1. */
   readonly limit: number
-  readonly projection: Projection
-  readonly caller?: Caller | null
 }
 
 export interface Page {

@@ -1,16 +1,11 @@
 import type {MetricType} from '../entity/field.js'
-import type {Space} from '../entity/space.js'
-import {type SpaceIndex, vectorIndexOf} from './space-indexes.js'
+import {type FieldsAndIndexes, type SpaceIndex, vectorIndexOf} from './space-indexes.js'
 
 /**
  * Returns the metric of a vector field: the one set in its index, inline or at the top level, or else the default of
  * the index type, which is L2 for HNSW and InnerProduct for the others. BINARYIVF has only Hamming.
  */
-export function metricOf(
-  space: Pick<Space, 'fields' | 'indexes' | 'space_properties'>,
-  field: string,
-  searchParams: SpaceIndex['params'] = {},
-): MetricType {
+export function metricOf(space: FieldsAndIndexes, field: string, searchParams: SpaceIndex['params'] = {}): MetricType {
   return searchedMetric(indexMetric(vectorIndexOf(space, field)), searchParams)
 }
 

@@ -15,7 +15,7 @@ export interface SpaceIndex {
   readonly params: Readonly<Record<string, unknown>>
 }
 
-type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
+export type FieldsAndIndexes = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
 
 /**
  * Returns the indexes, inline ones first and in the order of the fields; each name appears once. Records of spaces do not change, and
@@ -23,7 +23,7 @@ type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
  */
 export const indexesOf = oncePer(listed)
 
-function listed(space: Schema): readonly SpaceIndex[] {
+function listed(space: FieldsAndIndexes): readonly SpaceIndex[] {
   const byName = new Map<string, SpaceIndex>()
   const add = (spec: IndexSpec | undefined, field?: string) => {
     if (spec === undefined) return
@@ -43,36 +43,38 @@ export function toSpaceIndex(spec: IndexSpec, field?: string): SpaceIndex {
 }
 
 /** Returns the scalar fields that filters can use; a COMPOSITE index covers each of its fields. */
-export function indexedScalars(space: Schema): ReadonlySet<string> {
+export function indexedScalars(space: FieldsAndIndexes): ReadonlySet<string> {
   const ofFilters = indexesOf(space).filter(({type}) => isScalarIndexType(type) && type !== 'FTS')
   return new Set(ofFilters.flatMap(({fields}) => fields))
 }
 
 /** Returns the fields with a full-text index. */
-export function textFieldsOf(space: Schema): ReadonlySet<string> {
+export function textFieldsOf(space: FieldsAndIndexes): ReadonlySet<string> {
   return new Set(indexesOf(space).flatMap(({type, fields}) => (type === 'FTS' ? fields : [])))
 }
 
 /** Null if the field has no full-text index. Earlier versions stored any parameters, so an unknown name is the default. */
-export function analyserOfField(space: Schema, field: string): AnalyserName | null {
+export function analyserOfField(space: FieldsAndIndexes, field: string): AnalyserName | null {
   const index = indexesOf(space).find(({type, fields}) => type === 'FTS' && fields[0] === field)
   return index === undefined ? null : (analyserNames.find((name) => name === index.params.analyzer) ?? 'basic')
 }
 
 /** Returns the index for searches on a vector field; for a field without an index, what FLAT would be. */
-export function vectorIndexOf(space: Schema, field: string): SpaceIndex {
+export function vectorIndexOf(space: FieldsAndIndexes, field: string): SpaceIndex {
   return vectorIndexOn(space, field) ?? {name: '', type: 'FLAT', fields: [field], params: {}}
 }
 
-export function hasVectorIndexOn(space: Schema, field: string): boolean {
+export function hasVectorIndexOn(space: FieldsAndIndexes, field: string): boolean {
   return vectorIndexOn(space, field) !== undefined
 }
 
-function vectorIndexOn(space: Schema, field: string): SpaceIndex | undefined {
+function vectorIndexOn(space: FieldsAndIndexes, field: string): SpaceIndex | undefined {
   return indexesOf(space).find((index) => index.fields[0] === field && !isScalarIndexType(index.type))
 }
 
-export function vectorFieldsOf(space: Schema): readonly {readonly name: string; readonly dimension: number}[] {
+export function vectorFieldsOf(
+  space: FieldsAndIndexes,
+): readonly {readonly name: string; readonly dimension: number}[] {
   return Object.entries(space.space_properties)
     .filter(([, property]) => property.field_type === FieldType.vector)
     .map(([name, property]) => ({name, dimension: property.dimension ?? 0}))

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {columnSpecsOf} from '../../src/engine/columns/column-spec.js'
 import {boundOf, type RangeOperator} from '../../src/engine/filter/bound.js'
-import {matches} from '../../src/engine/filter/evaluate.js'
+import {filterTest} from '../../src/engine/filter/evaluate.js'
 import {parseFilter} from '../../src/engine/filter/parse.js'
 import {type Condition, type FieldValue, type Filter, isGroup} from '../../src/entity/document.js'
 import {FieldType} from '../../src/entity/field.js'
@@ -133,8 +133,8 @@ describe('a filter', () => {
     [fields, filter],
     (values, asked) => {
       fc.pre(hasNumbers(asked))
-      const isMatch = matches(asked, {fields: values}, scalarByField)
-      expect(matches(negated(asked), {fields: values}, scalarByField)).toBe(!isMatch)
+      const isMatch = filterTest(asked, scalarByField)(values)
+      expect(filterTest(negated(asked), scalarByField)(values)).toBe(!isMatch)
     },
   )
 
@@ -156,7 +156,7 @@ describe('a filter', () => {
         return
       }
       expect(parsed?.conditions).toHaveLength(conditions.length)
-      if (parsed !== null) expect(typeof matches(parsed, {fields: values}, scalarByField)).toBe('boolean')
+      if (parsed !== null) expect(typeof filterTest(parsed, scalarByField)(values)).toBe('boolean')
     },
   )
 })

@@ -34,6 +34,12 @@ export interface ColumnNote {
   readonly since?: number
 }
 
+export interface ColumnPlace {
+  readonly file: BlockFile
+  readonly prefix: string
+  readonly count: number
+}
+
 export const columnsNote = 'columns'
 /** For sections of which a hit needs a few bytes. */
 export const valueBlockBytes = 1024

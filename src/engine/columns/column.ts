@@ -6,7 +6,7 @@ import type {Condition, ElementCondition, FieldValue} from '../../entity/documen
 import type {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, emptyBitmap, fullBitmap, hasRow, nextRow, rowsInBoth} from '../bitmap.js'
-import {type BlockFile, readSection} from '../files/block-file.js'
+import {readSection} from '../files/block-file.js'
 import {bytesOfArray} from '../files/block-format.js'
 import {boundOf, isNullTest, isTerms, isWords, type RangeCondition, type TermCondition} from '../filter/bound.js'
 import {conditionTest, elementTest} from '../filter/evaluate.js'
@@ -14,6 +14,7 @@ import {filteredValue, type Scalar, scalarReader} from '../filter/json-terms.js'
 import {itemsPerStep, SharedSteps, type Steps} from '../runtime/steps.js'
 import {
   type ColumnEncoding,
+  type ColumnPlace,
   columnEncodingOf,
   isTextEncoding,
   type NumberEncoding,
@@ -53,12 +54,6 @@ const listedMax = 10_000
 
 /** A value may be added several times. */
 export type AddCount = (value: Scalar, count: number) => void
-
-export interface ColumnPlace {
-  readonly file: BlockFile
-  readonly prefix: string
-  readonly count: number
-}
 
 /** `encoding` is that of the file. Errors: DATA_CORRUPT. */
 export function storedColumn(place: ColumnPlace, type: FieldType, encoding: ColumnEncoding): SegmentColumn {
@@ -148,13 +143,7 @@ class NumberColumn extends NullableColumn {
 
   constructor(place: ColumnPlace, type: FieldType, encoding: NumberEncoding) {
     super(place, type)
-    this.#values = new NumberValues(
-      place.file,
-      place.prefix,
-      place.count,
-      encoding,
-      columnEncodingOf(type) as NumberEncoding,
-    )
+    this.#values = new NumberValues(place, encoding, columnEncodingOf(type) as NumberEncoding)
   }
 
   value(row: number): FieldValue {

@@ -1,9 +1,8 @@
 /** The values of a column of numbers: a typed array in the file. */
 import type {FieldValue} from '../../entity/document.js'
 import {assert} from '../../errors/assert.js'
-import type {BlockFile} from '../files/block-file.js'
 import type {Steps} from '../runtime/steps.js'
-import {type NumberEncoding, sectionOfItems} from './column-format.js'
+import {type ColumnPlace, type NumberEncoding, sectionOfItems} from './column-format.js'
 import {loadSection, SectionReader, type ValueDecoder} from './section-reader.js'
 
 export type ColumnNumbers = Int32Array | BigInt64Array | Float32Array | Float64Array
@@ -46,13 +45,12 @@ export class NumberValues {
 
   /** Errors: DATA_CORRUPT. */
   constructor(
-    private readonly file: BlockFile,
-    private readonly prefix: string,
-    private readonly count: number,
+    private readonly place: ColumnPlace,
     private readonly encoding: NumberEncoding,
     /** The encoding of the field, which is wider than that of the file if it was widened since. */
-    private readonly wanted: NumberEncoding = encoding,
+    private readonly wanted: NumberEncoding,
   ) {
+    const {file, prefix, count} = place
     this.#layout = layouts[encoding]
     this.#width = this.#layout.array.BYTES_PER_ELEMENT
     this.#reader = new SectionReader(file.disk, sectionOfItems(file, `${prefix}.values`, count, this.#width))
@@ -64,7 +62,8 @@ export class NumberValues {
   }
 
   *all(): Steps<ColumnNumbers> {
-    if (this.wanted !== this.encoding) return yield* collectNumbers(this.wanted, this.count, (row) => this.at(row))
-    return new this.#layout.array(yield* loadSection(this.file, `${this.prefix}.values`))
+    const {file, prefix, count} = this.place
+    if (this.wanted !== this.encoding) return yield* collectNumbers(this.wanted, count, (row) => this.at(row))
+    return new this.#layout.array(yield* loadSection(file, `${prefix}.values`))
   }
 }

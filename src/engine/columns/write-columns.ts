@@ -1,6 +1,5 @@
 /** Writes the documents of a segment in the format of `column-format.ts`. Equal rows give equal bytes. */
 import type {FieldValue} from '../../entity/document.js'
-import type {FieldType} from '../../entity/field.js'
 import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, emptyBitmap, nextRow} from '../bitmap.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
@@ -24,11 +23,9 @@ import {rowsByValue} from './sort-rows.js'
 import {StringIndexBuilder} from './string-index.js'
 import {writeTextValues} from './text-values.js'
 
-interface ColumnSource {
+interface ColumnSource extends Pick<ColumnSpec, 'type' | 'isIndexed'> {
   readonly prefix: string
   readonly count: number
-  readonly type: FieldType
-  readonly isIndexed: boolean
   /** Has the rows for which `valueAt` has returned null. */
   readonly nulls: Bitmap
   valueAt(row: number): FieldValue

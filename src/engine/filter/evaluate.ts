@@ -18,10 +18,6 @@ export type FieldTypes = ReadonlyMap<string, {readonly type: FieldType}>
 /** A condition on `_id` finds it among the fields. */
 export type FilterTest = (fields: Document['fields']) => boolean
 
-export function matches(filter: Filter, document: Pick<Document, 'fields'>, types: FieldTypes): boolean {
-  return filterTest(filter, types)(document.fields)
-}
-
 /** Prepares a filter for many documents: its lists become sets, and its bounds get the types of their fields. */
 export function filterTest({operator, conditions}: Filter, types: FieldTypes): FilterTest {
   const tests = conditions.map((part) => (isGroup(part) ? filterTest(part, types) : fieldTest(part, types)))

@@ -5,12 +5,11 @@ import {stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import type {Space} from '../../entity/space.js'
 import {paramError} from '../../errors/coded-error.js'
-import {analyserOfField, indexedScalars} from '../space-indexes.js'
+import {analyserOfField, type FieldsAndIndexes, indexedScalars} from '../space-indexes.js'
 import {isWords} from './bound.js'
 import {emptyValues, pathLengthMax, pathTerm, type Scalar, type ValuePlace} from './json-terms.js'
 import {numberReaders} from './number-readers.js'
 
-type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
 type Part = Condition | Filter
 
 export interface ClientCondition {
@@ -50,7 +49,7 @@ export function placeOf(
 }
 
 /** Returns null for a condition that Vearch takes or refuses itself. Throws PARAM_ERROR. */
-export function furtherCondition(condition: ClientCondition, space: Schema): Part | null {
+export function furtherCondition(condition: ClientCondition, space: FieldsAndIndexes): Part | null {
   const {field: name, operator} = condition
   const place = placeOf(name, space)
   if (place === null) {
@@ -128,7 +127,7 @@ function scalarFor({field, type}: TypedPlace, value: unknown, name: string): Sca
   throw paramError(`field:[${name}] can not be compared with ${stringifyJson(value ?? null).slice(0, 100)}: ${reason}`)
 }
 
-function wordCondition({field, operator, value}: ClientCondition, space: Schema): WordCondition {
+function wordCondition({field, operator, value}: ClientCondition, space: FieldsAndIndexes): WordCondition {
   const analyser = analyserOfField(space, field)
   if (analyser === null) throw paramError(`field:[${field}] has no full-text index`)
   if (typeof value !== 'string' || value.length > limits.searchedText.max)

@@ -8,9 +8,9 @@ import {type Condition, type Filter, isGroup} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
 import {fieldTypeNames} from '../../entity/field-rules.js'
 import {stringifyJson} from '../../entity/json.js'
-import type {Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {indexedScalars} from '../space-indexes.js'
+import {type FieldsAndIndexes, indexedScalars} from '../space-indexes.js'
+import type {NullCondition, RangeOperator, TermCondition} from './bound.js'
 import {type ClientCondition, furtherCondition} from './further-conditions.js'
 import {numberReaders} from './number-readers.js'
 import {checkFilterSize} from './size.js'
@@ -21,11 +21,7 @@ export interface ClientFilter {
   readonly conditions: readonly (ClientCondition | ClientFilter)[]
 }
 
-type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties'>
-type RangeOperator = Extract<Condition, {value: number | bigint}>['operator']
 type Range = Omit<ClientCondition, 'operator'> & {readonly operator: RangeOperator}
-type Terms = Extract<Condition, {operator: 'IN' | 'NOT IN'}>
-type NullTest = Extract<Condition, {operator: 'IS NULL' | 'IS NOT NULL'}>
 
 const rangeOperators: ReadonlyMap<string, RangeOperator> = new Map([
   ['<', '<'],
@@ -41,12 +37,12 @@ const rangeOperators: ReadonlyMap<string, RangeOperator> = new Map([
  * Returns null for a filter without conditions. Throws FILTER_OPERATOR_TYPE_ERR, FILTER_CONDITION_OPERATOR_TYPE_ERR or
  * PARAM_ERROR.
  */
-export function parseFilter(filter: ClientFilter, space: Schema): Filter | null {
+export function parseFilter(filter: ClientFilter, space: FieldsAndIndexes): Filter | null {
   checkFilterSize(filter)
   return filterFrom(filter, space)
 }
 
-function filterFrom({operator, conditions: parts}: ClientFilter, space: Schema): Filter | null {
+function filterFrom({operator, conditions: parts}: ClientFilter, space: FieldsAndIndexes): Filter | null {
   // Vearch's tests expect this to be refused, so negation has another name.
   if (operator === 'NOT') throw new CodedError('FILTER_OPERATOR_TYPE_ERR', 'to negate conditions, write NONE')
   if (operator !== 'AND' && operator !== 'OR' && operator !== 'NONE') throw new CodedError('FILTER_OPERATOR_TYPE_ERR')
@@ -67,7 +63,7 @@ function filterFrom({operator, conditions: parts}: ClientFilter, space: Schema):
   return parts.length === 0 ? null : {operator, conditions: [...ranges, ...terms, ...tests, ...further, ...groups]}
 }
 
-function groupFrom(group: ClientFilter, space: Schema): Filter {
+function groupFrom(group: ClientFilter, space: FieldsAndIndexes): Filter {
   const filter = filterFrom(group, space)
   if (filter === null) throw paramError('a filter inside a filter has no conditions')
   return filter
@@ -77,7 +73,7 @@ function isNullTest({operator}: ClientCondition): boolean {
   return operator === 'IS NULL' || operator === 'IS NOT NULL'
 }
 
-function nullCondition({field, operator}: ClientCondition, space: Schema): NullTest {
+function nullCondition({field, operator}: ClientCondition, space: FieldsAndIndexes): NullCondition {
   const isVector = typeOf(field, space, 'parseNull') === FieldType.vector
   if (space.space_properties[field]?.nullable !== true)
     throw nested('parseNull', `field:[${field}] is not nullable, so every document has a value`)
@@ -85,7 +81,7 @@ function nullCondition({field, operator}: ClientCondition, space: Schema): NullT
   return {field, operator: operator === 'IS NULL' ? 'IS NULL' : 'IS NOT NULL'}
 }
 
-function checkOperator({field, operator, value}: ClientCondition): Range | Terms {
+function checkOperator({field, operator, value}: ClientCondition): Range | TermCondition {
   const range = rangeOperators.get(operator)
   if (range !== undefined) return {field, operator: range, value}
   if (operator !== 'IN' && operator !== 'NOT IN')
@@ -98,15 +94,19 @@ function checkOperator({field, operator, value}: ClientCondition): Range | Terms
   return {field, operator, value}
 }
 
-function isRange(condition: Range | Terms): condition is Range {
+function isRange(condition: Range | TermCondition): condition is Range {
   return condition.operator !== 'IN' && condition.operator !== 'NOT IN'
 }
 
-function isTerms(condition: Range | Terms): condition is Terms {
+function isTerms(condition: Range | TermCondition): condition is TermCondition {
   return !isRange(condition)
 }
 
-function rangeCondition({field, operator, value}: Range, space: Schema, indexed: ReadonlySet<string>): Condition {
+function rangeCondition(
+  {field, operator, value}: Range,
+  space: FieldsAndIndexes,
+  indexed: ReadonlySet<string>,
+): Condition {
   const type = typeOf(field, space, 'parseRange')
   const range = numberReaders.get(type)
   if (range === undefined) throw notSupported('parseRange', field, type, operator)
@@ -119,7 +119,7 @@ function rangeCondition({field, operator, value}: Range, space: Schema, indexed:
   }
 }
 
-function termCondition(condition: Terms, space: Schema, indexed: ReadonlySet<string>): Condition {
+function termCondition(condition: TermCondition, space: FieldsAndIndexes, indexed: ReadonlySet<string>): Condition {
   const {field, operator} = condition
   const type = typeOf(field, space, 'parseTerm')
   if (type !== FieldType.string && type !== FieldType.stringArray)
@@ -128,7 +128,7 @@ function termCondition(condition: Terms, space: Schema, indexed: ReadonlySet<str
   return condition
 }
 
-function typeOf(field: string, space: Schema, step: string): FieldType {
+function typeOf(field: string, space: FieldsAndIndexes, step: string): FieldType {
   const property = Object.hasOwn(space.space_properties, field) ? space.space_properties[field] : undefined
   if (property === undefined) throw nested(step, `field:[${field}] not found in space fields`)
   return property.field_type

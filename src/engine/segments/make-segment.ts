@@ -8,6 +8,7 @@ import type {SegmentColumns} from '../columns/segment-columns.js'
 import type {Caller} from '../read-turns.js'
 import {buildTextIndex} from '../text/build-text-index.js'
 import {buildVectorIndex, fullIndexRowsMin, type VectorIndexBuild} from '../vectors/build-vector-index.js'
+import type {BuildTurn} from '../vectors/slices.js'
 import type {VectorField} from '../vectors/vector-field.js'
 import type {EngineFolder, HeldFile} from './engine-folder.js'
 import {Deletes, type PartView} from './part.js'
@@ -16,15 +17,13 @@ import {OpenSegment, openDocuments, openIndex, releaseFiles, type SegmentIndex} 
 import {Tail} from './tail.js'
 import {orderRows, type SegmentInput, segmentVectors, writeSegment} from './write-segment.js'
 
-export interface SegmentJob {
+export interface SegmentJob extends BuildTurn {
   readonly folder: EngineFolder
   readonly schema: EngineSchema
   /** Whether a large segment gets its graph or its lists. */
   readonly isIndexed: boolean
   /** Whether existing indexes may be kept or extended. */
   readonly reusesIndexes: boolean
-  readonly caller: Caller
-  readonly isUrgent: boolean
 }
 
 export interface Rewritten {

@@ -4,8 +4,8 @@ import {assert} from '../../errors/assert.js'
 import type {TextColumnSpec} from '../columns/column-spec.js'
 import {SegmentColumns} from '../columns/segment-columns.js'
 import {BlockFile} from '../files/block-file.js'
-import type {Caller} from '../read-turns.js'
 import type {AnyTask, EngineRuntime, Task} from '../runtime/runtime.js'
+import type {BuildTurn} from '../vectors/slices.js'
 import {writeTextIndex} from './write-text-index.js'
 
 export interface TextIndexBuild {
@@ -45,10 +45,6 @@ const textIndexTask: Task<TextIndexBuild, FileSummary> = {
 export const textTasks: readonly AnyTask[] = [textIndexTask]
 
 /** Errors: DATA_CORRUPT, CANCELED, those of the disk. */
-export function buildTextIndex(
-  runtime: EngineRuntime,
-  build: TextIndexBuild,
-  options: {readonly caller: Caller; readonly isUrgent: boolean},
-): Promise<FileSummary> {
-  return runtime.build(textIndexTask, build, {expectedMicros: build.segment.bytes * microsEachByte, ...options})
+export function buildTextIndex(runtime: EngineRuntime, build: TextIndexBuild, turn: BuildTurn): Promise<FileSummary> {
+  return runtime.build(textIndexTask, build, {expectedMicros: build.segment.bytes * microsEachByte, ...turn})
 }

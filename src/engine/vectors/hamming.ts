@@ -3,8 +3,7 @@
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
 import type {Steps} from '../runtime/steps.js'
 import type {CodesBuild} from './build-codes.js'
-import type {ResidentIndex} from './index-layout.js'
-import type {QuerySearch, SearchedPart} from './query-search.js'
+import type {IndexedPart, QuerySearch} from './query-search.js'
 import {RowCursor} from './scans.js'
 import {scratchOf} from './scratch.js'
 import {scoreMicros} from './search-costs.js'
@@ -20,11 +19,7 @@ export function bitsMicros(bytes: number): number {
   return 0.002 + bytes / 10_000
 }
 
-export function* scanBits(
-  search: QuerySearch,
-  part: number,
-  {index, accepted}: {readonly index: ResidentIndex} & Pick<SearchedPart, 'accepted'>,
-): Steps {
+export function* scanBits(search: QuerySearch, part: number, {index, accepted}: IndexedPart): Steps {
   const {shortlist} = search
   const bytes = index.dimension
   const scratch = scratchOf(search.thread.attach(index.region))

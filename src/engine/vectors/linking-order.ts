@@ -4,6 +4,7 @@
  * processor's cache. So the shuffled nodes are cut into rounds that grow, and each round is sorted by the nearest entry
  * (Amenta, Choi and Rote, 2003).
  */
+import {addTo} from '../../entity/maps.js'
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
 import {
   entriesIn,
@@ -123,8 +124,7 @@ const sortTask: Task<LinkingSlice, void> = {
       const round = order.subarray(Math.max(from, Math.floor(end / roundGrowth)), end)
       const byEntry = new Map<number, number[]>()
       for (const [at, row] of round.entries()) {
-        const entry = starts[row * startsPerRow] ?? 0
-        if (byEntry.get(entry)?.push(row) === undefined) byEntry.set(entry, [row])
+        addTo(byEntry, starts[row * startsPerRow] ?? 0, row)
         if (at % rowsPerPause === 0) await thread.pause()
       }
       let filled = 0

@@ -8,7 +8,7 @@ import type {Effort} from '../index-types/index-type.js'
 import type {Steps} from '../runtime/steps.js'
 import {paddedDimension, type ResidentIndex} from './index-layout.js'
 import {centreCodes, codesOfList, homeList, listArrays} from './lists-layout.js'
-import type {QuerySearch, SearchedPart, SearchTerms} from './query-search.js'
+import type {IndexedPart, QuerySearch, SearchTerms} from './query-search.js'
 import {codeMicros, screenMicros} from './search-costs.js'
 import {Smallest} from './smallest.js'
 
@@ -68,7 +68,7 @@ function queryMicros(dimension: number): number {
 export function* probeLists(
   search: QuerySearch,
   part: number,
-  {index, accepted}: {readonly index: ResidentIndex} & Pick<SearchedPart, 'accepted'>,
+  {index, accepted}: IndexedPart,
   probing: Probing,
 ): Steps {
   search.isApproximate = true
