@@ -110,6 +110,10 @@ export interface QuarantinedReplica {
   /** Its space or range was deleted, at this version of the space, and can be undeleted until then, in seconds since the epoch. */
   readonly shelved?: {readonly version: number; readonly until: number}
   readonly tail?: LogTail
+  /** The last entry that its log has lost through damage. */
+  readonly lostThrough?: number
+  /** An older copy that this one must not evict, because the partition is being restored from it. */
+  readonly spared?: string
 }
 
 /** The number of writes in a log after the newest checkpoint, and the log's last entry. */

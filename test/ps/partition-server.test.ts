@@ -524,12 +524,14 @@ describe('a running partition server', () => {
     ])
   })
 
-  it('refuses a copy whose log is damaged, and begins with its checkpoint once the log is moved away', async () => {
+  it.each<[string, (bytes: Buffer) => Buffer]>([
+    ['damaged', (bytes) => bytes.fill(0xff, bytes.length >> 1, (bytes.length >> 1) + 8)],
+    ['cut short', (bytes) => bytes.subarray(0, bytes.length >> 1)],
+  ])('refuses a copy whose log is %s, and begins with its checkpoint once the log is moved away', async (_, spoil) => {
     const {ps, directory} = await quarantinedAfterKill()
     const raft = join(directory, 'raft')
     const segment = join(raft, segmentNames(await readdir(raft))[0] ?? '')
-    const bytes = await readFile(segment)
-    await writeFile(segment, bytes.fill(0xff, bytes.length >> 1, (bytes.length >> 1) + 8))
+    await writeFile(segment, spoil(await readFile(segment)))
     const begin = () => call(ps, 'beginAnew', {partitionId: one, space: testSpace(), directory, term: 1})
     await expect(begin()).rejects.toMatchObject({errorName: 'DATA_CORRUPT', hint: expect.stringContaining(raft)})
     await rm(raft, {recursive: true})

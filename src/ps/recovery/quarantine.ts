@@ -14,6 +14,7 @@ import type {Env} from '../../env/env.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {BatchedAppends} from '../../raftstore/batched-appends.js'
 import type {GroupLog, SharedLog} from '../../raftstore/log.js'
+import type {LogDamage} from '../../raftstore/wal/log-damage.js'
 import {WriteAheadLog} from '../../raftstore/wal/write-ahead-log.js'
 import {PartitionFiles} from '../replica/partition-files.js'
 import {isSameOwner, storedOwner} from '../replica/replica-owner.js'
@@ -26,6 +27,7 @@ export const quarantineNoteName = 'aside.json'
 export interface QuarantineParts {
   readonly env: Pick<Env, 'disk' | 'clock' | 'random' | 'log' | 'failpoints'>
   readonly sharedLog: SharedLog
+  readonly damage?: LogDamage
 }
 
 /**
@@ -42,8 +44,9 @@ export async function quarantine(
   const {disk, clock} = parts.env
   const taken = (await numbersOf(files)).at(-1) ?? 0
   const directory = join('aside', `${files.id}-${taken + 1}`)
-  // Damaged or newer data goes into quarantine too.
-  const tail = await logTail(files, parts.sharedLog.group(files.id)).catch(() => null)
+  const lostThrough = parts.damage?.of(files.id)?.through ?? 0
+  // Data that cannot be read goes into quarantine too. A restore reads its log again.
+  const tail = await logTail(files, parts.sharedLog.group(files.id), lostThrough).catch(() => null)
   await disk.makeDirectory(join(files.root, directory))
   await files.writeQuarantineNote({
     partition_id: files.id,
@@ -52,23 +55,22 @@ export async function quarantine(
     time_stamp: Math.floor(clock.wallMs() / 1_000),
     ...(shelved && {shelved}),
     ...(tail && {tail}),
+    ...(lostThrough > 0 && {lostThrough}),
+    ...(spared !== null && {spared}),
   })
-  return finishQuarantine(parts, files, spared)
+  return finishQuarantine(parts, files)
 }
 
 /** Completes the move that the note describes. */
-export async function finishQuarantine(
-  parts: QuarantineParts,
-  files: PartitionFiles,
-  spared: string | null = null,
-): Promise<string> {
+export async function finishQuarantine(parts: QuarantineParts, files: PartitionFiles): Promise<string> {
   const {env, sharedLog} = parts
   const {disk, log} = env
   const note = await files.readQuarantineNote()
   if (note === null) throw new Error(`${files.meta} contains no quarantine note`)
   const target = new PartitionFiles(disk, join(files.root, note.directory), files.id)
   for (const path of [join(target.data, '..'), join(target.meta, '..')]) await disk.makeDirectory(path)
-  if (await disk.exists(files.data)) {
+  // Without its files, the log may be all that is left of the replica.
+  if ((await disk.exists(files.data)) || sharedLog.group(files.id).lastIndex > 0) {
     await copyLog(parts, files.id, join(target.root, 'raft'))
     await moveDurably(parts, files.data, target.data)
   }
@@ -77,7 +79,7 @@ export async function finishQuarantine(
   await moveDurably(parts, files.meta, target.meta)
   await target.removeQuarantined()
   log.warn('ps.partition.aside', {...note, directory: target.root})
-  await forgetOld(files, await storedOwner(target), spared)
+  await forgetOld(files, await storedOwner(target), note.spared)
   return target.root
 }
 
@@ -160,7 +162,7 @@ export async function moveDurably({env: {disk}}: QuarantineParts, from: string, 
   await disk.syncDirectory(join(from, '..'))
 }
 
-async function forgetOld(files: PartitionFiles, owner: SpaceIdentity | null, spared: string | null): Promise<void> {
+async function forgetOld(files: PartitionFiles, owner: SpaceIdentity | null, spared?: string): Promise<void> {
   const copies = (await copiesOf(files)).filter((copy) => isSameOwner(copy.owner, owner))
   for (const {directory} of copies.slice(0, -keptMax)) if (directory !== spared) await files.disk.remove(directory)
 }

@@ -3,7 +3,7 @@
 import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
-import type {LogTail, QuarantinedData, QuarantinedReplica} from '../../entity/report.js'
+import type {QuarantinedData, QuarantinedReplica} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import {fieldsVersionOf, identityOf, isSameSpace, type Space} from '../../entity/space.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
@@ -15,7 +15,7 @@ import {emptyState, type FirstState} from '../checkpoint/partition-backup.js'
 import {linkCleanStop, oldCleanStop} from '../conversion/old-states.js'
 import {PartitionFiles} from '../replica/partition-files.js'
 import type {SavedImage} from '../state/partition-state-machine.js'
-import {commandsAfter} from './quarantined-log.js'
+import {commandsAfter, replayableImage} from './quarantined-log.js'
 
 interface QuarantinedImage {
   readonly image: SavedImage
@@ -46,18 +46,15 @@ export async function newestImage(disk: Disk, directory: string, id: PartitionId
 export async function contentIn(disk: Disk, copy: QuarantinedReplica): Promise<Partial<QuarantinedData>> {
   const found = await newestImage(disk, copy.directory, copy.partition_id).catch(() => null)
   if (found === null) return {}
-  const {writes, term, index} = await tailOf(disk, copy, found.image)
-  return {
-    documents: found.image.documents,
-    log_writes: writes,
-    position: {space: identityOf(found.image.space), term, index},
-  }
+  const {documents, space, term = 0, appliedIndex} = found.image
+  const tail = (await keepsLog(disk, copy)) ? copy.tail : undefined
+  const {writes, ...last} = tail ?? {writes: 0, term, index: appliedIndex}
+  return {documents, log_writes: writes, position: {space: identityOf(space), ...last}}
 }
 
-/** An operator removes a damaged log to restore the checkpoint alone. */
-async function tailOf(disk: Disk, {tail, directory}: QuarantinedReplica, image: SavedImage): Promise<LogTail> {
-  if (tail !== undefined && (await disk.exists(join(directory, 'raft')))) return tail
-  return {writes: 0, term: image.term ?? 0, index: image.appliedIndex}
+/** An operator moves a damaged log away to restore the checkpoint alone. */
+function keepsLog(disk: Disk, {directory}: QuarantinedReplica): Promise<boolean> {
+  return disk.exists(join(directory, 'raft'))
 }
 
 /**
@@ -88,16 +85,17 @@ export async function firstStateIn(
       sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
     )
   }
-  const tail = await tailOf(disk, copy, image)
-  const advance = (target: string) => replayLog(host, target, image, commandsAfter(host.env, directory, id, image), id)
+  const canReplay =
+    (await keepsLog(disk, copy)) && (await replayableImage(new PartitionFiles(disk, directory, id))) !== null
+  const advance = (target: string) => replayLog(host, target, image, commandsAfter(host.env, copy, image), id)
   return {
-    appliedIndex: Math.max(1, tail.index),
-    term: Math.max(term, tail.term),
+    appliedIndex: Math.max(1, copy.tail?.index ?? image.appliedIndex),
+    term: Math.max(term, copy.tail?.term ?? image.term ?? 0),
     nextDocid: image.nextDocid,
     documents: image.documents,
     bytes: await bytesBelow(disk, found.directory),
     writeEngine,
-    ...(tail.writes > 0 && {advance}),
+    ...(canReplay && {advance}),
   }
 }
 

@@ -108,8 +108,10 @@ export async function openPartition(
   const {env, config, raft, nodeId} = host
   const joinPoint = await files.joinPoint()
   const {engine, image, source} = await restoreState({...host, files, checkpoints, log, events, lostThrough})
+  const closing = (thrown: unknown) => engine.close().then(() => Promise.reject(thrown))
   // The state covers the lost entries. Truncate their placeholders, which must never be replicated.
-  if (lostThrough >= log.firstIndex) await log.truncatePrefix(lostThrough)
+  if (lostThrough >= log.firstIndex) await log.truncatePrefix(lostThrough).catch(closing)
+  const newest = await newestReadable(parts).catch(closing)
   // The file may be older than the state, or damaged. Once the replay has begun, only the state writes it.
   await writeSpaceFile(files, image.space, events)
   const room = new WriteRoom({env, directory: files.root, events, blocked: () => replica.applyBlocked()})
@@ -160,10 +162,8 @@ export async function openPartition(
   } catch (thrown) {
     raft.remove(id)
     await noteDamage(state.failure, files, events)
-    await engine.close()
-    throw thrown
+    await closing(thrown)
   }
-  const newest = await newestReadable(parts)
   if (newest !== null) snapshots.noteCheckpoint({index: newest.appliedIndex, ...appliedStateOf(parts, newest)})
   const releasable = (index: number, isPinning: boolean) => {
     const checkpointedIndex = shipping.releasable(index, isPinning)
