@@ -26,6 +26,8 @@ const roomFactor = 2
 export class Merges {
   /** Why the last merge or build failed; null if it succeeded. */
   fault: string | null = null
+  /** A merge that succeeds clears only the fault of a merge. */
+  #isFaultOfMerge = false
   /** The rows that were written since writing last stopped. */
   recentRows = 0
   readonly #caller = {aborted: false}
@@ -113,9 +115,10 @@ export class Merges {
       const isIndexed = group.every((segment) => segment.isIndexed)
       if (freeBytes < liveBytesOf(group) * roomFactor) this.#isStalled = true
       else await this.#withCurrentIndexes(() => this.#rewrite(group, this.#job(isIndexed)))
+      if (!this.#isStalled && this.#isFaultOfMerge) this.fault = null
     } catch (thrown) {
       this.#isStalled = true
-      this.#noteFault(thrown)
+      this.#noteFault(thrown, true)
     }
   }
 
@@ -186,7 +189,8 @@ export class Merges {
     }
   }
 
-  #noteFault(thrown: unknown): void {
+  #noteFault(thrown: unknown, isOfMerge = false): void {
+    this.#isFaultOfMerge = isOfMerge
     if (isDamage(thrown)) this.onDamage(thrown)
     if (!this.#caller.aborted) this.fault = thrown instanceof Error ? thrown.message : String(thrown)
   }

@@ -3,9 +3,9 @@
  * texts with very many different values, all accepted rows are read.
  */
 import {type Bitmap, fullBitmap, hasRow, nextRow, type RowSet, removeRow} from '../bitmap.js'
-import type {ListedScalars} from '../columns/column.js'
+import {type ListedScalars, readingCost} from '../columns/column.js'
 import type {SortedQuery} from '../engine.js'
-import type {Steps} from '../runtime/steps.js'
+import {itemsPerStep, type Steps} from '../runtime/steps.js'
 import {compareByKey, comparePositions, type SortKey, type SortPosition, sortValue} from '../sort-keys.js'
 import {BestItems} from './best-items.js'
 import type {Part, PartView, PlacedRow} from './part.js'
@@ -14,7 +14,8 @@ type SortedRow = PlacedRow & SortPosition
 
 /** Reading a value takes about as long as passing over this many rows in an index. */
 const readCost = 32
-const rowsPerStep = 256
+/** In items of a simple loop, beside the cost of reading its values. */
+const rowCost = 112
 
 /** Whether so few rows are accepted that reading them is faster than using an index. */
 export function readsRows({count}: PartView, accepted: RowSet | null): boolean {
@@ -79,11 +80,18 @@ class RowSelection {
     const {best} = this
     const {keys, after} = this.query
     const [first, ...others] = keys
-    const keyValue = (key: SortKey, row: number) =>
-      key.field === '_id' ? part.id(row) : sortValue(part.value(key.field, row), key)
-    let seen = 0
+    let cost = 0
+    const keyValue = (key: SortKey, row: number) => {
+      const value = key.field === '_id' ? part.id(row) : part.value(key.field, row)
+      cost += readingCost(value) * (key.path === undefined ? 1 : 16)
+      return sortValue(value, key)
+    }
     for (const row of rows) {
-      if (++seen % rowsPerStep === 0) yield
+      cost += rowCost
+      if (cost >= itemsPerStep) {
+        cost = 0
+        yield
+      }
       if (!hasRow(unread, row)) continue
       removeRow(unread, row)
       const value = keyValue(first, row)

@@ -2,6 +2,7 @@
 import {type Condition, type FieldValue, type Filter, isGroup} from '../../entity/document.js'
 import {assert} from '../../errors/assert.js'
 import {addRow, type Bitmap, fullBitmap, nextRow, type RowSet, rowSetOf, rowsWithout} from '../bitmap.js'
+import {readingCost} from '../columns/column.js'
 import type {ColumnSpec} from '../columns/column-spec.js'
 import {conditionTest} from '../filter/evaluate.js'
 import type {TaskPause} from '../runtime/runtime.js'
@@ -12,7 +13,8 @@ interface TailColumns {
   readonly count: number
 }
 
-const rowsBetweenPauses = 512
+/** In the units of `readingCost`: 512 numbers, or 64 KB of text. */
+const costBetweenPauses = 8_192
 
 export async function matchingTailRows(filter: Filter, tail: TailColumns, pause: TaskPause): Promise<RowSet> {
   const meeting = async (rows: Bitmap, condition: Condition | Filter) => {
@@ -20,7 +22,7 @@ export async function matchingTailRows(filter: Filter, tail: TailColumns, pause:
     const column = tail.columns.find(({field}) => field === condition.field)
     assert(column !== undefined, `${condition.field} is a scalar field`)
     const [meets, valueAt] = [conditionTest(condition, column.type), tail.readerOf(column)]
-    return rowsPassing(rows, (row) => meets(valueAt(row)), pause)
+    return rowsPassing(rows, valueAt, meets, pause)
   }
   return rowSetOf(await matchesAmong(fullBitmap(tail.count), filter, meeting))
 }
@@ -45,11 +47,18 @@ export async function matchesAmong(
   return part.operator === 'OR' ? rowsWithout(rows, undecided) : undecided
 }
 
-export async function rowsPassing(rows: Bitmap, test: (row: number) => boolean, pause: TaskPause): Promise<Bitmap> {
+export async function rowsPassing(
+  rows: Bitmap,
+  valueAt: (row: number) => FieldValue,
+  test: (value: FieldValue) => boolean,
+  pause: TaskPause,
+): Promise<Bitmap> {
   const matches = new Uint32Array(rows.length)
   for (let row = nextRow(rows, 0); row >= 0; await pause()) {
-    for (let left = rowsBetweenPauses; row >= 0 && left > 0; row = nextRow(rows, row + 1), left--) {
-      if (test(row)) addRow(matches, row)
+    for (let left = costBetweenPauses; row >= 0 && left > 0; row = nextRow(rows, row + 1)) {
+      const value = valueAt(row)
+      if (test(value)) addRow(matches, row)
+      left -= readingCost(value)
     }
   }
   return matches

@@ -58,7 +58,8 @@ async function mixedRows(view: PartView, filter: Filter, schema: EngineSchema, p
     const found = rowsInBoth(rows, await rowsWithWords(textPartOf(view, schema, part.field), part, pause))
     if (part.operator !== 'HAS PHRASE') return found
     const hasPhrase = wordsTest(part)
-    return rowsPassing(found, (row) => hasPhrase(String(view.part.value(part.field, row))), pause)
+    const textAt = (row: number) => view.part.value(part.field, row)
+    return rowsPassing(found, textAt, (text) => hasPhrase(String(text)), pause)
   }
   return rowSetOf(await matchesAmong(view.live?.bitmap ?? fullBitmap(view.count), filter, meeting))
 }
@@ -67,7 +68,7 @@ async function rowsWithIds({part, count}: PartView, rows: Bitmap, condition: Con
   // A tail knows only the newest row of an id, which may be newer than the view.
   if (!isTerms(condition) || part instanceof Tail) {
     const meets = conditionTest(condition, FieldType.string)
-    return rowsPassing(rows, (row) => meets(part.id(row)), pause)
+    return rowsPassing(rows, (row) => part.id(row), meets, pause)
   }
   const listed = emptyBitmap(count)
   for (const id of condition.value) {
