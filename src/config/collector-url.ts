@@ -11,7 +11,7 @@ export function collectorUrl(host: string): string | null {
   const text = isWhole ? host : `http://${host}`
   if (/\s/.test(host) || (!isWhole && host.includes('://')) || !URL.canParse(text)) return null
   const url = new URL(text)
-  if (agentPorts.has(url.port) || (url.port === '' && !isWhole)) url.port = otlpPort
+  if (agentPorts.has(url.port) || (!isWhole && !/:\d+(?:\/|$)/.test(host))) url.port = otlpPort
   if (url.pathname === '/') url.pathname = '/v1/traces'
   return url.href
 }

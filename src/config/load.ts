@@ -166,12 +166,14 @@ class Loader {
   }
 
   #completeMasters(masters: readonly MasterConfig[]): MasterConfig[] {
+    const names: string[] = []
     return masters.map((master, index) => {
       const key = `masters[${index}].name`
       const name =
         master.name || this.#derive(key, schema.masters.name, `m${index + 1}`, 'number of the master in the file')
-      const first = masters.findIndex((other) => other.name === name)
-      if (first >= 0 && first < index) {
+      names.push(name)
+      const first = names.indexOf(name)
+      if (first < index) {
         this.file.fault(
           key,
           sentence`"${name}" is already the name of masters[${first}]`,

@@ -11,6 +11,8 @@ export function distance(a: string, b: string): number {
 
 /** Returns the name in `known` that is most similar to a mistyped one, or null if none is similar. */
 export function nearestName(name: string, known: readonly string[]): string | null {
+  // A request may have a name of megabytes.
+  if (known.every(({length}) => name.length > 2 * length + 2)) return null
   const letters = lettersOf(name)
   const [best] = known
     .map((candidate) => ({candidate, off: distance(name, candidate), isSwapped: lettersOf(candidate) === letters}))

@@ -33,7 +33,8 @@ export function setValue(text: string, key: string, value: string, path: string)
     // what is wrong with the value as it was typed says more than what is wrong with it as a string
     if (refusal === undefined || refusal.key === '') refusal = fresh.find(({key}) => key !== '') ?? refusal ?? fresh[0]
   }
-  throw new CodedError('CONFIG_ERROR', `${key} = ${value}: ${refusal?.text ?? 'not a single TOML value'}`, {
+  const other = refusal?.key && refusal.key !== key.toLowerCase() ? `${refusal.key}: ` : ''
+  throw new CodedError('CONFIG_ERROR', `${key} = ${value}: ${other}${refusal?.text ?? 'not a single TOML value'}`, {
     ...(refusal === undefined ? {} : {hint: refusal.hint}),
   })
 }

@@ -25,6 +25,8 @@ export function nextTurn(clock: Pick<Clock, 'soon'>): Promise<void> {
 /** Timers this long are mostly deadlines that are cancelled almost at once, so their Node.js timers are armed only after `deferralMs`. */
 const deferredFromMs = 1_000
 const deferralMs = 100
+/** Node.js calls back at once if a delay is longer. */
+const delayMaxMs = 2 ** 31 - 1
 /** Cancelled timers are dropped whenever this list has about doubled, so that garbage collections need not copy them. */
 let deferred: SystemTimer[] = []
 let deferredMax = 0
@@ -59,24 +61,24 @@ class SystemTimer implements Timer {
     for (const timer of timers) if (timer.#callback !== null) timer.#arm(Math.max(0, timer.#dueMs - performance.now()))
   }
 
-  /**
-   * Node.js counts whole milliseconds and may call back up to one too early, which would make a deadline expire too soon.
-   * It also calls back at once if the delay does not fit 32 bits.
-   */
+  /** Node.js counts whole milliseconds and may call back up to one too early, which would make a deadline expire too soon. */
   #arm(ms: number): void {
     const onTime = () => {
       const leftMs = this.#dueMs - performance.now()
       if (leftMs > 0) this.#arm(leftMs)
       else this.#callback?.()
     }
-    this.#timeout = setTimeout(onTime, Math.min(Math.ceil(ms), 2 ** 31 - 1)).unref()
+    this.#timeout = setTimeout(onTime, Math.min(Math.ceil(ms), delayMaxMs)).unref()
   }
 }
 
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
   nowMs: () => performance.now(),
-  sleep: (ms, signal) => delay(ms, undefined, signal === undefined ? {} : {signal}),
+  sleep(ms, signal) {
+    const part = delay(Math.min(ms, delayMaxMs), undefined, signal === undefined ? {} : {signal})
+    return ms > delayMaxMs ? part.then(() => systemClock.sleep(ms - delayMaxMs, signal)) : part
+  },
   after: (ms, callback) => new SystemTimer(ms, callback),
   soon: (callback) => void setImmediate(callback),
 }

@@ -65,16 +65,23 @@ export class StoreReading implements MetaReading {
   }
 
   async get(key: string): Promise<KeyValue | null> {
-    const {kv, revision} = await this.store.read(key, this.#at())
-    this.#revision = revision
-    return kv
+    const at = this.#at()
+    const {kv, revision} = await this.store.read(key, at)
+    return this.#adopts(revision, at) ? kv : this.get(key)
   }
 
   async *scan(prefix: string, {keysOnly = false}: ScanOptions = {}): AsyncGenerator<KeyValue> {
-    for await (const page of this.store.pages(prefix, {...this.#at(), keysOnly})) {
-      this.#revision = page.revision
+    const at = this.#at()
+    for await (const page of this.store.pages(prefix, {...at, keysOnly})) {
+      if (!this.#adopts(page.revision, at)) return yield* this.scan(prefix, {keysOnly})
       yield* page.kvs
     }
+  }
+
+  /** Of concurrent first reads, the one that answers first determines the revision. Those at another must be repeated. */
+  #adopts(revision: number, asked: RangeOptions): boolean {
+    this.#revision ||= revision
+    return asked.revision !== undefined || revision === this.#revision
   }
 
   #at(): RangeOptions {

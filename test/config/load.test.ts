@@ -168,6 +168,11 @@ rpc_port = 70000
       'error line 11: masters[1].name: "m1" is already the name of masters[0]',
     ],
     [
+      'are reported for a master that has the name which another one derives',
+      file({masters: '[[masters]]\naddress = "10.0.0.2"\n[[masters]]\nname = "m2"\naddress = "10.0.0.3"'}),
+      'error line 13: masters[2].name: "m2" is already the name of masters[1]',
+    ],
+    [
       'are reported for a self-managed etcd without an address',
       file({global: 'self_manage_etcd = true'}),
       'error etcd.address: missing, but needed for self_manage_etcd = true',

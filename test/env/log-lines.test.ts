@@ -40,3 +40,11 @@ test('readLogPart reads only the end of a large file, and names the file in `cut
   const {events, cut} = await read({'PS.INFO.log': 10_000, 'ROUTER.INFO.log': 10_000})
   expect([events.filter((event) => event !== 'anew' && event !== 'r'), cut]).toEqual([['new'], ['MASTER.INFO.log']])
 })
+
+test('of too many lines the newest of all files are kept, and the files that lose some are named', async () => {
+  const own = await mkdtemp(join(directory, 'many-'))
+  await writeFile(join(own, 'MASTER.log'), line('newest', {time: '2026-01-05T11:00:00.000Z'}))
+  await writeFile(join(own, 'PS.log'), line('older').repeat(10_000))
+  const {lines, cut} = await readLogPart(systemDisk, own, null, all)
+  expect([lines.length, lines[0]?.event, cut]).toEqual([10_000, 'newest', ['PS.log']])
+})

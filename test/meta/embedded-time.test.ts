@@ -1,4 +1,4 @@
-/** What the embedded store does as time passes: it ends leases and compacts the history. */
+/** What the embedded store does as time passes: it ends leases, compacts the history, and outlasts a refused write. */
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
@@ -137,4 +137,17 @@ test('revisions beyond the maximum number are compacted, and removed from the di
     if (round === 0) bytes = (await store.status()).dbBytes
   }
   expect((await store.status()).dbBytes).toBeLessThan(1.5 * bytes)
+})
+
+test('a transaction that deletes too long a key is refused before it writes, and the store goes on', async () => {
+  const key = 'k'.repeat(5_000)
+  const transaction = store.transact({
+    then: [
+      {type: 'put', key: '/a', value: ''},
+      {type: 'delete', key},
+    ],
+  })
+  await expect(transaction).rejects.toMatchObject({errorName: 'META_REFUSED'})
+  await put('/b')
+  expect([await exists('/a'), await exists('/b')]).toEqual([false, true])
 })

@@ -142,6 +142,7 @@ describe('the address of a collector', () => {
     ['127.0.0.1', 'http://127.0.0.1:4318/v1/traces'],
     ['jaeger:6831', 'http://jaeger:4318/v1/traces'],
     ['collector:4000', 'http://collector:4000/v1/traces'],
+    ['collector:80', 'http://collector/v1/traces'],
     ['[::1]:4318', 'http://[::1]:4318/v1/traces'],
     ['https://traces.example.com/otlp/v1/traces', 'https://traces.example.com/otlp/v1/traces'],
     ['', null],

@@ -26,6 +26,6 @@ async function makeOne(path: string): Promise<void> {
       (found) => found.isDirectory(),
       () => false,
     )
-    if (!isDirectory) throw thrown
+    if (!isDirectory || (thrown as NodeJS.ErrnoException).code === 'EIO') throw thrown
   }
 }

@@ -26,5 +26,6 @@ export function portState(address: Address, timeoutMs: number): Promise<PortStat
 /** Splits `host:port`, also with an IPv6 address in brackets, and a URL. */
 export function addressIn(text: string): Address {
   const url = new URL(/^\w+:\/\//.test(text) ? text : `tcp://${text}`)
-  return {host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port)}
+  const port = url.port || {'http:': 80, 'https:': 443}[url.protocol]
+  return {host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(port ?? 0)}
 }

@@ -169,7 +169,11 @@ function markFrom({dev, ino}: Pick<BigIntStats, 'dev' | 'ino'>): string {
  */
 export async function startOf(pid: number): Promise<string | null> {
   if (process.platform !== 'linux') return (await startFromPs(pid)) ?? (signalProcess(pid, 0) ? unknownStart : null)
-  const status = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => null)
+  const status = await readFile(`/proc/${pid}/stat`, 'utf8').catch((thrown: NodeJS.ErrnoException) => {
+    // A lack of resources does not show that the process has ended.
+    if (['EMFILE', 'ENFILE', 'ENOMEM'].includes(thrown.code ?? '')) throw thrown
+    return null
+  })
   if (status === null) return null
   const [boot = ''] = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).split('-')
   // The fields after the command's name, which may contain spaces: the first is the state, the 20th the start time in

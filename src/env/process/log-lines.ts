@@ -41,7 +41,7 @@ export interface LogPart {
 
 /** Limit on the bytes read of each file. */
 const readBytesMax = 4 * 1024 * 1024
-/** Limit on the lines, so that they fit into one response to another node; the last ones are kept. */
+/** Limit on the lines, so that they fit into one response to another node; the newest ones are kept. */
 const linesMax = 10_000
 const newline = 0x0a
 
@@ -54,20 +54,22 @@ export async function readLogPart(
 ): Promise<LogPart> {
   const lines: LogLine[] = []
   const read: Record<string, number> = {}
-  const cut: string[] = []
+  const cut = new Set<string>()
   let strange = 0
   for (const file of (await disk.list(directory)).filter((name) => name.endsWith('.log'))) {
     const piece = await endOf(disk, join(directory, file), position?.[file] ?? 0)
     if (piece === null) continue
     read[file] = piece.endsAt
-    if (piece.isCut) cut.push(file)
+    if (piece.isCut) cut.add(file)
     for (const text of piece.text.split('\n').filter((each) => each !== '')) {
       const line = lineIn(file, text)
       if (line === null) strange++
       else if (matchesLogFilter(line, filter)) lines.push(line)
     }
   }
-  return {lines: lines.slice(-linesMax), position: read, strange, cut}
+  const oldest = new Set(lines.toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time)).slice(0, -linesMax))
+  for (const {file} of oldest) cut.add(file)
+  return {lines: lines.filter((line) => !oldest.has(line)), position: read, strange, cut: [...cut]}
 }
 
 interface Piece {

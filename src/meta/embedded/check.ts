@@ -1,14 +1,16 @@
 /** Checks that need only the request, before anything is read. */
 import {EtcdFault} from './faults.js'
 import {contains, type KeyRange} from './key-range.js'
-import type {DeleteRangeRequest, EtcdOperation, PutRequest, RangeRequest, TxnRequest} from './requests.js'
+import type {EtcdOperation, PutRequest, TxnRequest} from './requests.js'
 
 /** LMDB's limit is 1978 bytes, of which the index of a lease's keys needs eight. */
 const keyBytesMax = 1_900
 const operationsMax = 128
 
-export function checkRange({range}: RangeRequest | DeleteRangeRequest): void {
+export function checkRange({range}: {readonly range: KeyRange}): void {
   checkKey(range.key)
+  // LMDB would throw in the middle of a transaction. The key with which a page begins has one byte more than the last one.
+  if (Math.max(range.key.length, range.end.length) > keyBytesMax + 1) throw new EtcdFault('keyTooLong')
 }
 
 export function checkPut(request: PutRequest): void {
@@ -51,7 +53,7 @@ function checkKey(key: Buffer): void {
 function checkOperations({compare, success, failure}: TxnRequest, countMax: number): void {
   const count = Math.max(compare.length, success.length, failure.length)
   if (count > countMax) throw new EtcdFault('tooManyOperations')
-  for (const {range} of compare) checkKey(range.key)
+  for (const condition of compare) checkRange(condition)
   for (const operation of [...success, ...failure]) checkOperation(operation, countMax - count)
 }
 

@@ -56,10 +56,9 @@ export function unsealed(bytes: Uint8Array, passphrase: string): Buffer {
   const end = bytes.indexOf(newline) + 1
   const line = Buffer.from(bytes.subarray(0, end))
   const header = headerIn(line)
-  const decipher = createDecipheriv('aes-256-gcm', keyOf(header, passphrase), Buffer.from(header.iv, 'base64'), {
-    authTagLength: tagBytes,
-  })
   try {
+    const iv = Buffer.from(header.iv, 'base64')
+    const decipher = createDecipheriv('aes-256-gcm', keyOf(header, passphrase), iv, {authTagLength: tagBytes})
     decipher.setAAD(line)
     decipher.setAuthTag(bytes.subarray(-tagBytes))
     return Buffer.concat([decipher.update(bytes.subarray(end, -tagBytes)), decipher.final()])
