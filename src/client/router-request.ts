@@ -107,9 +107,14 @@ export class RouterRequests {
     const doubt = kind === 'read' ? 'rejected' : 'unknown'
     const turn = this.#turn
     const router = (this.routers[turn % this.routers.length] ?? '').replace(/\/+$/, '')
+    // Concurrent failures at one router advance the turn only once, or they could lead back to that router.
+    const moveOn = () => {
+      this.#turn = Math.max(this.#turn, turn + 1)
+    }
     const send = async (signal: AbortSignal) => {
       const request = {method, headers: this.#headers, signal, ...(body === undefined ? {} : {body})}
       const response = await fetch(`${router}${path}?timeout=${leftMs}`, request)
+      if ([502, 503, 504].includes(response.status)) moveOn()
       const waitSeconds = Number(response.headers.get('retry-after') ?? Number.NaN)
       const waitMs = Number.isFinite(waitSeconds) ? waitSeconds * 1_000 : null
       return answerIn<T>(response.status, await response.text(), waitMs, doubt)
@@ -119,8 +124,7 @@ export class RouterRequests {
       return await withTimeout({clock: env.clock, signal}, leftMs + 1_000, send)
     } catch (thrown) {
       signal?.throwIfAborted()
-      // Concurrent failures at one router advance the turn only once, or they could lead back to that router.
-      this.#turn = Math.max(this.#turn, turn + 1)
+      moveOn()
       const {code = '', message = String(thrown)} = reasonOf(thrown)
       const isHarmless = neverSent.includes(code)
       const outcome = isHarmless ? 'rejected' : doubt

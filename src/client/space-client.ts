@@ -158,7 +158,11 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   async update(options: DocumentDeletion<Fields> & {readonly set: Partial<Fields>}, ...more: never[]): Promise<void> {
     requireArguments('update', more)
     requireOptions('update', options as FilterOptions<Fields> & {set: object}, ['set', ...filterKeys])
-    const body = {...this.#names, filters: filterIn(options), set: options.set}
+    const body = {
+      ...this.#names,
+      filters: filterIn(options),
+      set: isObject(options.set) ? withBase64(options.set) : options.set,
+    }
     for (;;) {
       const {total, more: isLeft} = await this.#whole<{total: number; more?: boolean}>('update', body)
       if (isLeft !== true) return
@@ -220,6 +224,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   /** Sends again those that were only delayed. Returns the refused ones. */
   async #upsertBatch(documents: readonly {readonly _id: string}[]): Promise<RefusedItem[]> {
     const refused: RefusedItem[] = []
+    const inDoubt = new Set<object>()
     let left = documents
     await this.requests.repeat(async (leftMs) => {
       const body = {...this.#names, documents: left}
@@ -239,10 +244,11 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
       for (const [at, document] of left.entries()) {
         const {code = 0, msg = '', outcome} = items[at] ?? {}
         if (code === 0) continue
+        if (outcome === 'unknown') inDoubt.add(document)
         if (outcome === 'unknown' || passingErrors.has(msg.slice(0, Math.max(0, msg.indexOf(':'))).toUpperCase())) {
           delayed.push(document)
           reason = msg
-        } else refused.push({id: document._id, msg, outcome: 'rejected'})
+        } else refused.push({id: document._id, msg, outcome: inDoubt.has(document) ? 'unknown' : 'rejected'})
       }
       left = delayed
       if (left.length === 0) return null
@@ -274,8 +280,12 @@ function chosen<Fields, Read extends object>(document: Read, {fields, withVector
   ) as Read
 }
 
+/** Throws PARAM_ERROR for NaN and the infinities, which JSON would turn into null. */
 function withBase64(document: object): object {
   const entries = Object.entries(document)
+  for (const [name, value] of entries)
+    if (typeof value === 'number' && !Number.isFinite(value))
+      throw paramError(`${name} is ${value}, which JSON does not have`)
   return Object.fromEntries(
     entries.map(([name, value]) => [name, value instanceof Float32Array ? base64OfFloats(value) : value]),
   )

@@ -46,7 +46,7 @@ const precisionMax = 100
 
 /** The magnitude is `digits` × 10^`exponent`, and the digits neither begin nor end with 0. */
 function partsOf(text: string): {readonly digits: string; readonly exponent: number} {
-  const [, whole = '', fraction = '', power = '0'] = /^-?(\d*)\.?(\d*)(?:e([-+]?\d+))?$/i.exec(text) ?? []
+  const [, whole = '', fraction = '', power = '0'] = /^-?(\d*)(?:\.(\d*))?(?:e([-+]?\d+))?$/i.exec(text) ?? []
   const all = (whole + fraction).replace(/^0+/, '')
   let end = all.length
   while (all[end - 1] === '0') end--

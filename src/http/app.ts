@@ -236,6 +236,6 @@ function hasTrailingSlash(url: string): boolean {
 }
 
 function redirectWithoutSlash(exchange: Exchange): void {
-  const location = exchange.url.replace(/^[^?]*/, (path) => path.replace(/\/+$/, '').replace(/^\/+/, '/'))
+  const location = exchange.url.replace(/^[^?]*/, (path) => path.replace(/(?<!\/)\/+$/, '').replace(/^\/+/, '/'))
   exchange.addHeader('location', location).sendStatus(exchange.request.method === 'GET' ? 301 : 307)
 }

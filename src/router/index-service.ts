@@ -4,6 +4,7 @@
 
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
+import type {Space} from '../entity/space.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import {requirePartition} from './get-service.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
@@ -31,10 +32,10 @@ export interface IndexRequest extends SpaceNames {
 export class IndexService {
   constructor(private readonly parts: RouterParts) {}
 
-  /** Flushes every partition through its leader. */
+  /** Flushes each partition through its leader. */
   async flush(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
-    const outcomes = await outcomesOf(routingOf(space).all, (partition) =>
+    const outcomes = await outcomesOf(chosenPartitions(space, request), (partition) =>
       this.parts.scatter.write(space, partition, 'flush', (partitionId) => ({partitionId}), context),
     )
     return counted(outcomes)
@@ -58,15 +59,16 @@ export class IndexService {
     context: RequestContext,
   ): Promise<IndexReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
-    const {partitionId} = request
-    const partitions = refusing('invalid', () =>
-      partitionId === 0 ? routingOf(space).all : [requirePartition(space, partitionId)],
-    )
+    const partitions = chosenPartitions(space, request)
     const outcomes = await Promise.all(
       partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, ask, context)),
     )
     return counted(outcomes.flat())
   }
+}
+
+function chosenPartitions(space: Space, {partitionId}: IndexRequest): readonly PartitionId[] {
+  return partitionId === 0 ? routingOf(space).all : [refusing('invalid', () => requirePartition(space, partitionId))]
 }
 
 function counted(outcomes: readonly ItemOutcome<unknown>[]): IndexReply {

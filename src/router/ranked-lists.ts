@@ -26,8 +26,8 @@ export function rankedLists(
   const ofRanker = isSummed && params.length === vectors.length ? [] : params
   const weightOf = (at: number, own: number | undefined) => {
     const weight = (own ?? 1) * (ofRanker[at] ?? 1)
-    if (weight > 0) return weight
-    throw paramError('the weights of vectors and texts should be larger than 0')
+    if (weight > 0 && Number.isFinite(weight)) return weight
+    throw paramError('the weights of vectors and texts should be larger than 0, and finite')
   }
   const ofFields = query.vectors.map((vector, at) => ({
     query: {...query, vectors: [vector], weights: [1]},

@@ -16,7 +16,7 @@ const {max: stringBytesMax} = limits.string
 const elementSeparator = '\u0001'
 
 const integerText = /^[+-]?\d+(?:\.0*)?$/
-const decimalText = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?$/
+const decimalText = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/
 
 interface NumberType {
   /** The name of the type in error messages. */
@@ -145,6 +145,8 @@ function number(field: string, type: NumberType, property: SpaceProperty, value:
 }
 
 function numberFromText(type: NumberType, text: string): number | bigint {
+  // Converting millions of digits would hold the thread for seconds.
+  if (text.length > stringBytesMax) throw paramError(`a string of ${text.length} characters is no ${type.label}`)
   try {
     if (!type.text.test(text)) throw new RangeError(`unable to cast ${JSON.stringify(text)} of type string to number`)
     return type.read(type.fromText(text))

@@ -147,6 +147,9 @@ function sortItem(item: unknown): [name: string, options: Readonly<Record<string
   const isAllowed = ([key, allowed]: [string, string[]]) =>
     options[key] === undefined || allowed.includes(asText(options[key]))
   if (!Object.entries(sortOptions).every(isAllowed)) throw paramError('invalid sort')
+  const unknown = Object.keys(options).find((key) => !Object.hasOwn(sortOptions, key) && key !== 'unmapped_type')
+  if (unknown !== undefined)
+    throw paramError(`invalid sort: it takes order, mode and missing, not ${unknown.slice(0, 100)}`)
   return [entry[0], options]
 }
 

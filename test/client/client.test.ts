@@ -75,6 +75,11 @@ describe('a request that does no harm is repeated', () => {
     expect([first.sent.length, second.sent.length]).toEqual([2, 2])
   })
 
+  test('at the next router if a proxy before the first one has no upstream', async () => {
+    const [first, second] = [await router({status: 503, json: 'no healthy upstream'}), await router(found)]
+    expect(await new Client([first.url, second.url]).space('db', 'space').search({vectors})).toHaveLength(1)
+  })
+
   test('until its time is over', async () => {
     const {url} = await router(noLeader)
     const search = new Client(url, {timeoutMs: 300}).space('db', 'space').search({vectors})
@@ -87,6 +92,12 @@ test('what creates a space is not sent again after the connection was cut', asyn
   const create = new Client(url).createSpace('db', {name: 'space', fields: []})
   await expect(create).rejects.toMatchObject({outcome: 'unknown'})
   expect(sent).toHaveLength(1)
+})
+
+test('a document stays in doubt if it is refused after an attempt with an unknown outcome', async () => {
+  const answer = (item: object) => ({json: {code: 0, data: {document_ids: [{_id: 'a', code: 500, ...item}]}}})
+  const {url} = await router(answer({msg: 'timeout', outcome: 'unknown'}), answer({msg: 'param_error:no'}))
+  await expect(new Client(url).space('db', 'space').upsert([{_id: 'a'}])).rejects.toMatchObject({outcome: 'unknown'})
 })
 
 test('a mistake is not repeated', async () => {

@@ -221,6 +221,7 @@ test.each([
   ['query', {sort: [{source: {order: ['desc']}}]}, 'invalid sort'],
   ['query', {sort: [{source: {order: {toString: 1}}}]}, 'invalid sort'],
   ['search', {vectors: [{field: 'a', feature: [1, 0]}], index_params: 2n ** 70n}, 'it is not an object'],
+  ['query', {sort: [{source: {ordr: 'desc'}}]}, 'takes order, mode and missing, not ordr'],
   ['query', {sort: ['a']}, 'a vector can not be sorted by'],
   ['query', {sort: ['source'], group_by: {field: 'source'}}, 'unknown key "group_by"'],
   ['delete', {sort: ['source']}, 'sort has no effect here'],
@@ -276,6 +277,26 @@ describe('values at the edges', () => {
     expect(seen).toEqual([...crowd, 'x', 'y'])
   })
 
+  test('a sorted query by ids follows its cursor', async () => {
+    const query = {document_ids: ['y', 'x', 'd100'], sort: [{_id: 'asc'}], page_size: 2, page_num: 1}
+    const {cursor} = await postEdges('query', query)
+    expect(await postEdges('query', {...query, cursor})).toMatchObject({documents: [{_id: 'y'}], cursor: null})
+  })
+
+  test('a flush takes the partition that it is given', async () => {
+    const flush = (id: number) =>
+      ask(database.url, 'POST', '/index/flush', {db_name: 'db', space_name: 'notes', partition_id: id})
+    expect(await flush(1)).toEqual({_shards: {total: 1, successful: 1}})
+    await expect(flush(999)).rejects.toThrow('999')
+  })
+
+  test('the client refuses a number that JSON would turn into null', async () => {
+    const edges = database.client.space('db', 'edges')
+    await expect(edges.upsert([{_id: 'x', meta: Number.NaN}])).rejects.toThrow('meta is NaN')
+    const filter = {operator: 'AND', conditions: [{field: '_id', operator: '=', value: 'x'}]} as const
+    await expect(edges.update({filter, set: {meta: 1 / 0}})).rejects.toThrow('meta is Infinity')
+  })
+
   test('documents without a scalar at the path hide no group', async () => {
     const {documents} = await postEdges('search', {vectors: near, group_by: {field: 'meta.g'}, limit: 2})
     expect(ids(documents[0])).toEqual(['x', 'y'])
@@ -288,6 +309,13 @@ describe('values at the edges', () => {
     const {documents} = await postEdges('search', {texts: [{field: 'text', text, match: 'phrase'}]})
     expect(ids(documents[0])).toEqual([id])
   })
+})
+
+test('long texts that are no numbers, and names that are paths, are refused', async () => {
+  const upsert = (big: string) => post('upsert', {documents: [{_id: 'east', big}]})
+  await expect(upsert('1'.repeat(70_000))).rejects.toThrow('a string of 70000 characters is no long')
+  const index = {database: '.', space: '..', field: 'big', index: {type: 'INVERTED'}}
+  await expect(ask(database.url, 'POST', '/document/index', index)).rejects.toThrow('database should be a name')
 })
 
 test('the schema is changed through the client, which says what cannot be', async () => {

@@ -213,7 +213,10 @@ function storageIn(reader: JsonReader): BackupStorage {
     }
     const endpoint = parseEndpoint(required('endpoint'))
     if (endpoint === null) throw bindFault('s3_param.endpoint should be host:port')
-    const path = {bucket: required('bucket_name'), prefix: (param.string('prefix') ?? '').replace(/^\/+|\/+$/g, '')}
+    const path = {
+      bucket: required('bucket_name'),
+      prefix: (param.string('prefix') ?? '').replace(/^\/+|(?<!\/)\/+$/g, ''),
+    }
     if (!isPlainPath(path))
       throw bindFault('s3_param.bucket_name should be a name, and s3_param.prefix a path without . and .. as parts')
     const sessionToken = param.string('session_token') || undefined

@@ -117,8 +117,10 @@ function selectionRequest(
   const hasIds = request.documentIds.length > 0
   const [wrong] = hasIds ? [] : reader.present(refused)
   if (wrong !== undefined) throw bindFault(`json: ${wrong} has no effect here: only filters choose the documents`)
+  // A sorted query has a cursor even if ids choose its documents.
+  const isSortable = !refused.includes('sort')
   const ignored = request.explain ? reader.present([...ignoredInSearches, ...useless, ...refused]) : []
-  const whole = Object.assign(request, {ignored}, hasIds ? {} : readOwn(reader))
+  const whole = Object.assign(request, {ignored}, hasIds && !(request.sort && isSortable) ? {} : readOwn(reader))
   return reader.whole(whole, ignoredInSearches, (value) => hasIds && isFieldValue(value))
 }
 
@@ -207,9 +209,15 @@ export function newIndexRequest(body: unknown) {
   return readWhole(body, 'IndexRequest', (reader) => {
     const index = reader.any('index')
     if (!isObject(index)) throw bindFault('json: IndexRequest.index should be an object with name, type and params')
+    // The names become parts of a URL, where `spaces/..` would be the database.
+    const name = (key: string) => {
+      const value = reader.string(key) ?? ''
+      if (/^\.{0,2}$/.test(value)) throw bindFault(`json: IndexRequest.${key} should be a name`)
+      return value
+    }
     return {
-      db: reader.string('database') ?? '',
-      space: reader.string('space') ?? '',
+      db: name('database'),
+      space: name('space'),
       index: {...index, field_name: reader.string('field') ?? ''},
     }
   })

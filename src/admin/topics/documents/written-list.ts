@@ -9,7 +9,7 @@
 import {jsonOrNull, parseJson} from '../../../entity/json.js'
 import {Decimal} from '../../../formats/decimal.js'
 
-const number = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i
+const number = /^[-+]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[-+]?\d+)?$/i
 
 /** The elements of a vector: numbers, and the text of whatever is none. */
 export function writtenVector(text: string): readonly unknown[] {
