@@ -47,7 +47,8 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
 
   /**
    * Writes documents; of those that exist, only the given fields change. Returns their ids in the same order. If it
-   * fails, `facts.refused` of the error lists the documents that are not known to be written.
+   * fails, `facts.refused` of the error lists the documents that are not known to be written. NaN and the infinities are sent as
+   * null, which clears a nullable field.
    */
   async upsert(documents: readonly DocumentToWrite<Fields>[], ...more: never[]): Promise<string[]> {
     requireArguments('upsert', more)
@@ -161,7 +162,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     const body = {
       ...this.#names,
       filters: filterIn(options),
-      set: isObject(options.set) ? withBase64(options.set) : options.set,
+      set: options.set,
     }
     for (;;) {
       const {total, more: isLeft} = await this.#whole<{total: number; more?: boolean}>('update', body)
@@ -280,12 +281,8 @@ function chosen<Fields, Read extends object>(document: Read, {fields, withVector
   ) as Read
 }
 
-/** Throws PARAM_ERROR for NaN and the infinities, which JSON would turn into null. */
 function withBase64(document: object): object {
   const entries = Object.entries(document)
-  for (const [name, value] of entries)
-    if (typeof value === 'number' && !Number.isFinite(value))
-      throw paramError(`${name} is ${value}, which JSON does not have`)
   return Object.fromEntries(
     entries.map(([name, value]) => [name, value instanceof Float32Array ? base64OfFloats(value) : value]),
   )

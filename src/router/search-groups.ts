@@ -50,12 +50,11 @@ export async function searchGroups(
   const depth = Math.min(textHitsMax, Math.max(depthMin, 2 * limit * size))
   const where = (isFull: boolean) =>
     [...groups].flatMap(([value, {length}]) => ((length === size) === isFull ? [value] : []))
-  // In JSON, the conditions also pass documents that have no scalar, or another one first.
-  const useless: string[] = []
+  // A JSON path may hold objects or empty arrays. Leaving them out reads all values of the field, so it waits until they fill a result.
+  let needsScalar = false
   for (let isWorthMore = true; isWorthMore && where(true).length < limit; ) {
     const open = groups.size < limit ? noneOf(place, where(true)) : oneOf(place, where(false))
-    const others: Condition = {field: '_id', operator: 'NOT IN', value: [...useless]}
-    const hits = await find(useless.length === 0 ? open : {operator: 'AND', conditions: [open, others]}, depth)
+    const hits = await find(needsScalar ? {operator: 'AND', conditions: [open, hasScalar(place)]} : open, depth)
     let taken = 0
     for (const hit of hits) {
       const [value] = scalarsOf(hit.document.fields[place.field] ?? null, place.path)
@@ -64,8 +63,14 @@ export async function searchGroups(
       groups.set(value, group)
       if (group.length < size && !group.some(({document}) => document.id === hit.document.id)) taken += group.push(hit)
     }
-    if (taken === 0) useless.push(...hits.map(({document}) => document.id))
-    isWorthMore = hits.length === depth
+    isWorthMore = hits.length === depth && (taken > 0 || (!needsScalar && place.path !== undefined))
+    needsScalar ||= taken === 0
   }
   return [...groups]
+}
+
+function hasScalar(place: TypedPlace): Filter {
+  const {field, path} = place
+  const atLeast = (value: string): Condition => ({field, operator: 'SOME', path, test: '>=', value})
+  return {operator: 'OR', conditions: [atLeast('""'), atLeast(`${-Number.MAX_VALUE}`), oneOf(place, [false, true])]}
 }

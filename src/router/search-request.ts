@@ -1,5 +1,6 @@
 /** The part that query, search and delete have in common: one body, checked against the space. */
 
+import {nearestName} from '../config/nearest.js'
 import {placeOf, type TypedPlace} from '../engine/filter/further-conditions.js'
 import {type ClientFilter, parseFilter} from '../engine/filter/parse.js'
 import type {SortKey} from '../engine/sort-keys.js'
@@ -147,9 +148,11 @@ function sortItem(item: unknown): [name: string, options: Readonly<Record<string
   const isAllowed = ([key, allowed]: [string, string[]]) =>
     options[key] === undefined || allowed.includes(asText(options[key]))
   if (!Object.entries(sortOptions).every(isAllowed)) throw paramError('invalid sort')
-  const unknown = Object.keys(options).find((key) => !Object.hasOwn(sortOptions, key) && key !== 'unmapped_type')
-  if (unknown !== undefined)
-    throw paramError(`invalid sort: it takes order, mode and missing, not ${unknown.slice(0, 100)}`)
+  // Clients send other options of Elasticsearch, which have no effect. A misspelt one would change the order unnoticed.
+  for (const key of Object.keys(options)) {
+    const meant = Object.hasOwn(sortOptions, key) ? null : nearestName(key, Object.keys(sortOptions))
+    if (meant !== null) throw paramError(`invalid sort: it has the option ${key}; did you mean ${meant}?`)
+  }
   return [entry[0], options]
 }
 

@@ -183,10 +183,7 @@ export class SearchService {
 
   /** The search for only what it takes to choose the page, whose documents are read afterwards. */
   #paged(search: Search): Search & {readonly page: PageDocuments} {
-    const {request, space, projection, context, grouping, diversity, isLarge} = search
-    // In a hybrid search, another list may have found a document.
-    const condition = search.lists === null ? search.texts[0]?.condition : null
-    const filter = condition ? both(search.filter, condition) : search.filter
+    const {request, space, filter, projection, context, grouping, diversity, isLarge} = search
     const loadBalance = readLoadBalance(request.loadBalance)
     const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context, isLarge})
     const needed = {

@@ -221,7 +221,7 @@ test.each([
   ['query', {sort: [{source: {order: ['desc']}}]}, 'invalid sort'],
   ['query', {sort: [{source: {order: {toString: 1}}}]}, 'invalid sort'],
   ['search', {vectors: [{field: 'a', feature: [1, 0]}], index_params: 2n ** 70n}, 'it is not an object'],
-  ['query', {sort: [{source: {ordr: 'desc'}}]}, 'takes order, mode and missing, not ordr'],
+  ['query', {sort: [{source: {ordr: 'desc'}}]}, 'option ordr; did you mean order?'],
   ['query', {sort: ['a']}, 'a vector can not be sorted by'],
   ['query', {sort: ['source'], group_by: {field: 'source'}}, 'unknown key "group_by"'],
   ['delete', {sort: ['source']}, 'sort has no effect here'],
@@ -263,7 +263,7 @@ describe('values at the edges', () => {
       .upsert([
         ...crowd.map((_id, at) => ({_id, nanos, meta: {g: at % 2 === 0 ? [] : {x: 1}}, a: [1, 0]})),
         {_id: 'x', nanos, text: '中华人民共和国成立了', meta: {g: 'B'}, a: [1, 1]},
-        {_id: 'y', nanos, text: 'see www.example.com', meta: {g: 'C'}, a: [0, 1]},
+        {_id: 'y', nanos, text: '猫が好きです', meta: {g: 'C'}, a: [0, 1]},
       ])
   })
 
@@ -290,13 +290,6 @@ describe('values at the edges', () => {
     await expect(flush(999)).rejects.toThrow('999')
   })
 
-  test('the client refuses a number that JSON would turn into null', async () => {
-    const edges = database.client.space('db', 'edges')
-    await expect(edges.upsert([{_id: 'x', meta: Number.NaN}])).rejects.toThrow('meta is NaN')
-    const filter = {operator: 'AND', conditions: [{field: '_id', operator: '=', value: 'x'}]} as const
-    await expect(edges.update({filter, set: {meta: 1 / 0}})).rejects.toThrow('meta is Infinity')
-  })
-
   test('documents without a scalar at the path hide no group', async () => {
     const {documents} = await postEdges('search', {vectors: near, group_by: {field: 'meta.g'}, limit: 2})
     expect(ids(documents[0])).toEqual(['x', 'y'])
@@ -304,7 +297,7 @@ describe('values at the edges', () => {
 
   test.each([
     ['人民共和国', 'x'],
-    ['example.com', 'y'],
+    ['猫が好き', 'y'],
   ])('the index finds the phrase %s inside a longer word', async (text, id) => {
     const {documents} = await postEdges('search', {texts: [{field: 'text', text, match: 'phrase'}]})
     expect(ids(documents[0])).toEqual([id])

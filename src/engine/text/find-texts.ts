@@ -11,7 +11,7 @@
 import type {WordCondition} from '../../entity/document.js'
 import type {AnalyserName} from '../../entity/field.js'
 import {paramError} from '../../errors/coded-error.js'
-import {addRow, type Bitmap, emptyBitmap, type RowSet, rowsInBoth} from '../bitmap.js'
+import {addRow, type Bitmap, emptyBitmap, fullBitmap, type RowSet, rowsInBoth} from '../bitmap.js'
 import {type TextSearch, textHitsMax} from '../engine.js'
 import type {EngineRuntime, TaskPause, TaskThread} from '../runtime/runtime.js'
 import {analyserNamed} from './analysers.js'
@@ -114,24 +114,21 @@ function searchedWords(text: string, analyser: AnalyserName = 'basic'): readonly
 }
 
 /** Returns the rows that have the words that the condition needs. An index does not know their order. */
-export async function rowsWithWords(
-  part: TextPart,
-  {operator, value, analyser}: WordCondition,
-  pause: TaskPause,
-): Promise<Bitmap> {
-  const {words, needsAll} = neededWords(operator, searchedWords(value, analyser))
+export async function rowsWithWords(part: TextPart, condition: WordCondition, pause: TaskPause): Promise<Bitmap> {
+  const words = searchedWords(condition.value, condition.analyser)
   const {postings} = await part.index.lookUp(words, part, pause)
   const block = new PostingBlock()
-  let found = emptyBitmap(part.rows)
-  for (const word of words.keys()) {
-    const rows = needsAll && word > 0 ? emptyBitmap(part.rows) : found
-    const list = postings(word)
-    for (let at = 0; list !== null && at < list.lastRows.length; at++) {
-      list.read(at, block)
-      for (let posting = 0; posting < block.count; posting++) addRow(rows, block.rows[posting] ?? 0)
-      if (at % hitsBetweenPauses === 0) await pause()
+  let found = fullBitmap(part.rows)
+  for (const alternatives of neededWords(condition)) {
+    const rows = emptyBitmap(part.rows)
+    for (const list of alternatives.map((word) => postings(words.indexOf(word)))) {
+      for (let at = 0; list !== null && at < list.lastRows.length; at++) {
+        list.read(at, block)
+        for (let posting = 0; posting < block.count; posting++) addRow(rows, block.rows[posting] ?? 0)
+        if (at % hitsBetweenPauses === 0) await pause()
+      }
     }
-    if (rows !== found) found = rowsInBoth(found, rows)
+    found = rowsInBoth(found, rows)
   }
   return found
 }

@@ -4,28 +4,31 @@ import type {AnalyserName} from '../../entity/field.js'
 import {analyserNamed} from './analysers.js'
 import {unspacedScripts} from './text-words.js'
 
-const connector = /[-_.+#]/
-/** Words whose cut depends on their neighbours: Chinese ones, single characters of other scripts without spaces, and identifiers. */
-const dependsOnContext = new RegExp(String.raw`\p{sc=Han}|^[${unspacedScripts}]$|${connector.source}`, 'u')
+/** How Chinese words and lone characters of other scripts without spaces are cut depends on the text around them. */
+const dependsOnContext = new RegExp(String.raw`\p{sc=Han}|^[${unspacedScripts}]$`, 'u')
 
-/** Of the words of a query, those that a matching text must have: all of them, or any. */
-export function neededWords(operator: WordCondition['operator'], words: readonly string[]) {
-  const fixed = operator === 'HAS PHRASE' ? words.filter((word) => !dependsOnContext.test(word)) : words
-  return fixed.length === 0 ? {words, needsAll: false} : {words: fixed, needsAll: operator !== 'HAS ANY WORD'}
+/** A matching text has at least one word of each list. A query without words has one empty list, so it matches nothing. */
+export function neededWords({operator, value, analyser: name}: WordCondition): readonly (readonly string[])[] {
+  const analyser = analyserNamed(name)
+  const words = [...new Set(analyser.words(value))]
+  if (operator === 'HAS ANY WORD' || words.length === 0) return [words]
+  const phrase = operator === 'HAS PHRASE' ? analyser.sequence(value).join('') : ''
+  const outer = words.filter((word) => phrase.startsWith(word) || phrase.endsWith(word))
+  const certain = words.filter((word) => !(outer.includes(word) && dependsOnContext.test(word)))
+  return [...certain.map((word) => [word]), ...(certain.length < words.length ? [outer] : [])]
 }
 
-/** A query without words matches nothing. A phrase has its words in a row, and its identifiers may be parts of longer ones. */
-export function wordsTest({operator, value, analyser: name}: WordCondition): (text: string) => boolean {
-  const analyser = analyserNamed(name)
-  const {words: wanted, needsAll} = neededWords(operator, analyser.words(value))
-  const identifiers = analyser.words(value).filter((word) => connector.test(word))
+/** A phrase also has its words in a row. */
+export function wordsTest(condition: WordCondition): (text: string) => boolean {
+  const {operator, value} = condition
+  const analyser = analyserNamed(condition.analyser)
+  const needed = neededWords(condition)
   const inRow = (text: string) => ` ${analyser.sequence(text).join(' ')} `
   const phrase = inRow(value)
   return (text) => {
     const words = new Set(analyser.words(text))
-    if (!wanted[needsAll ? 'every' : 'some']((word) => words.has(word))) return false
-    if (operator !== 'HAS PHRASE') return true
-    return inRow(text).includes(phrase) && identifiers.every((part) => [...words].some((word) => word.includes(part)))
+    if (!needed.every((list) => list.some((word) => words.has(word)))) return false
+    return operator !== 'HAS PHRASE' || inRow(text).includes(phrase)
   }
 }
 
@@ -48,7 +51,7 @@ export function placeFinder(query: string, name: AnalyserName): (text: string) =
       const mark = (part: string, at: number) => places.push([index + at, index + at + part.length])
       for (const word of new Set(wantedIn(run))) {
         // Identifiers, and words without spaces, are found as they are written.
-        if (hasNoSpaces === undefined && !connector.test(word)) continue
+        if (hasNoSpaces === undefined && !/[-_.+#]/.test(word)) continue
         const lower = run.toLowerCase()
         if (!lower.includes(word) || lower.length !== run.length) mark(run, 0)
         else for (let at = lower.indexOf(word); at >= 0; at = lower.indexOf(word, at + 1)) mark(word, at)

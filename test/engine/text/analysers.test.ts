@@ -55,8 +55,8 @@ test.each<[string, string, boolean]>([
   ['猫が好きです', '猫が好き', true],
   ['東京に行きました', '東京に行き', true],
   ['中华人民共和国成立了', '人民共和国', true],
-  ['visit www.example.com today', 'example.com', true],
-  ['call get_user_name', 'get_user', true],
+  ['我是中国人民的儿子', '中国人', true],
+  ['ERR 42 and ERR-421', 'ERR-42', false],
   ['an example, com', 'example.com', false],
   ['a C# developer', 'C++ developer', false],
 ])('whether %s has the phrase %s: %s', (text, phrase, isFound) => {
