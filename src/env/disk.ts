@@ -206,3 +206,9 @@ export async function bytesBelow(disk: Disk, directory: string, counted = new Se
   }
   return bytes
 }
+
+/** Whether a write has failed because the disk or the user's quota is full. */
+export function isDiskFull(thrown: unknown): boolean {
+  const {code} = Object(thrown) as {code?: unknown}
+  return code === 'ENOSPC' || code === 'EDQUOT'
+}

@@ -309,6 +309,36 @@ describe('the log', () => {
   })
 })
 
+/** The disk, on which `open` fails with `code` for the paths that `isRefused` chooses. */
+function refusingOpen(disk: SimDisk, code: string, isRefused: (path: string) => boolean): SimDisk {
+  const open = disk.open.bind(disk)
+  const refusing: SimDisk['open'] = (path, options) =>
+    isRefused(path) ? Promise.reject(Object.assign(new Error(code), {code})) : open(path, options)
+  return Object.assign(disk, {open: refusing})
+}
+
+describe('a lack of resources', () => {
+  it('refuses a write while no descriptor is left for the next segment, and takes it afterwards', async () => {
+    let isShort = false
+    const disk = refusingOpen(newDisk(), 'EMFILE', () => isShort)
+    const log = await openOn(disk)
+    await log.group(one).append(entries(1, 1, 1, 3_000))
+    isShort = true
+    const append = () => log.group(one).append(entries(2, 2, 1, 3_000))
+    await expect(append()).rejects.toMatchObject({errorName: 'PARTITION_RESOURCE_EXHAUSTED', outcome: 'rejected'})
+    isShort = false
+    await append()
+    expect(await read((await reopen(log, disk)).group(one))).toEqual(entries(1, 2, 1, 3_000))
+  })
+
+  it('does not stop a start when the quota has no room for a copy of the last segment', async () => {
+    const disk = refusingOpen(newDisk(), 'EDQUOT', (path) => path.endsWith('.wal.tmp'))
+    const log = await openOn(disk)
+    await log.group(one).append(entries(1, 2))
+    expect(await read((await reopen(log, disk)).group(one))).toEqual(entries(1, 2))
+  })
+})
+
 describe('a restart', () => {
   it('accepts a complete sealed segment if the next one could not be created before the trailing marker was written', async () => {
     const timers: (() => void)[] = []

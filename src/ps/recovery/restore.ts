@@ -6,13 +6,14 @@
  * file. If there is none, every checkpoint stays as it is.
  */
 import type {OpenReplicaEngine, ReplicaEngine} from '../../engine/engine.js'
+import {isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {Log} from '../../env/log.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import type {Checkpoint, Checkpoints} from '../checkpoint/checkpoints.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
-import {assertDiskRoom, isDiskFull} from '../server/resources.js'
+import {assertDiskRoom} from '../server/resources.js'
 import type {SavedImage, StateImage} from '../state/partition-state-machine.js'
 
 export interface Restored {

@@ -1,6 +1,6 @@
 /** Checks whether a node has room for more documents, in memory and on disk. */
 import type {Config} from '../../config/config.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {Log} from '../../env/log.js'
 import type {Room} from '../../env/process/control-groups.js'
@@ -43,12 +43,6 @@ export async function assertDiskRoom(disk: Disk, directory: string, bytes: numbe
       hint: 'Free some disk space, for example by deleting documents or spaces, or use a larger disk.',
     },
   )
-}
-
-/** Whether a write has failed because the disk or the user's quota is full. */
-export function isDiskFull(thrown: unknown): boolean {
-  const {code} = Object(thrown) as {code?: unknown}
-  return code === 'ENOSPC' || code === 'EDQUOT'
 }
 
 export interface WriteRoomParts {

@@ -52,8 +52,17 @@ export class EntryWindow {
     this.#recent.splice(0, dropped)
   }
 
-  /** Reads the beginning of the range from disk. Errors: DATA_CORRUPT. */
-  async load({from, to}: LogRange): Promise<void> {
+  /** Reads the beginning of the range from disk, unless those entries are released or replaced meanwhile. Errors: DATA_CORRUPT. */
+  async load(range: LogRange): Promise<void> {
+    const run = await this.#read(range).catch((thrown: unknown) => {
+      if (range.from < this.log.firstIndex) return []
+      throw thrown
+    })
+    const isCurrent = run.every(({index, term}) => this.log.term(index) === term)
+    if (run.length > 0 && isCurrent) this.#loaded = [run, ...this.#loaded.slice(0, loadedRunsMax - 1)]
+  }
+
+  async #read({from, to}: LogRange): Promise<Entry[]> {
     const run: Entry[] = []
     let bytes = 0
     for await (const logged of this.log.read(from)) {
@@ -62,7 +71,7 @@ export class EntryWindow {
       bytes += entryBytes(entry)
       if (entry.index + 1 >= to || bytes >= loadedBytesMax) break
     }
-    if (run.length > 0) this.#loaded = [run, ...this.#loaded.slice(0, loadedRunsMax - 1)]
+    return run
   }
 
   /** Empties the window after the state was replaced by one from another node. */

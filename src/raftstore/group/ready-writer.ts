@@ -3,6 +3,10 @@
  *
  * A full disk is not a failure: the refused batch and all later ones are written again after a pause, until that
  * succeeds. The core cannot withdraw a batch, and need not, because it relies only on acknowledged ones.
+ *
+ * The log may refuse one batch and accept the next. It refuses entries that would leave a gap, but would put them on top of those that
+ * a refused batch was to replace. So a batch that replaces entries, or the state, is written alone: after all earlier ones are
+ * durable, and before any later one is submitted.
  */
 import type {Clock, Timer} from '../../env/clock.js'
 import {type CodedError, toCodedError} from '../../errors/coded-error.js'
@@ -28,6 +32,8 @@ export interface ReadyWriterEvents {
 interface Write {
   readonly ready: Ready
   readonly hardState: HardState | null
+  /** Whether it replaces entries or the state. */
+  readonly replaces: boolean
 }
 
 export class ReadyWriter {
@@ -37,13 +43,15 @@ export class ReadyWriter {
    * lack it.
    */
   #deferred: HardState | null = null
+  /** The index of the last entry that was queued; null before the first batch. */
+  #lastIndex: number | null = null
   /** Incremented when writes are given up, so that their late completions can be ignored. */
   #attempt = 0
   #tail: Promise<unknown> = Promise.resolve()
   #retry: Timer | null = null
   /** True from a refused write until the next successful one. */
   #isFull = false
-  #isInstalling = false
+  #isWritingAlone = false
   #stopped = false
 
   constructor(
@@ -69,9 +77,13 @@ export class ReadyWriter {
       this.events.durable(ready)
       return
     }
-    const write = {ready, hardState: ready.mustSync ? newest : null}
+    const {entries, snapshot} = ready
+    const before = this.#lastIndex ?? this.log.lastIndex
+    const replaces = snapshot !== null || (entries[0]?.index ?? Number.POSITIVE_INFINITY) <= before
+    this.#lastIndex = entries.at(-1)?.index ?? before
+    const write = {ready, hardState: ready.mustSync ? newest : null, replaces}
     this.#queue.push(write)
-    if (this.#retry === null && !this.#isInstalling) this.#submit(write)
+    if (this.#retry === null && !this.#isWritingAlone) this.#submit(write)
   }
 
   /** Acknowledges nothing more; resolves when the log has finished the writes of this writer. */
@@ -86,14 +98,16 @@ export class ReadyWriter {
     const {ready} = write
     const attempt = this.#attempt
     const isCurrent = () => attempt === this.#attempt && !this.#stopped
-    const written = ready.snapshot === null ? this.#append(write) : this.#install(write, this.#tail)
+    // After a refusal, one batch finds out whether there is room. The queue may be long by then.
+    const isAlone = write.replaces || this.#isFull
+    const written = isAlone ? this.#writeAlone(write, this.#tail, isCurrent) : this.#append(write)
     this.#tail = Promise.all([this.#tail, written]).then(
       () => {
         if (!isCurrent()) return
         this.#queue.shift()
         this.#isFull = false
         this.events.durable(ready)
-        if (ready.snapshot !== null) this.#installed()
+        if (isAlone) this.#resume()
       },
       (thrown: unknown) => {
         if (isCurrent()) this.#failed(toCodedError(thrown))
@@ -112,25 +126,27 @@ export class ReadyWriter {
     await Promise.all(writes)
   }
 
-  async #install(write: Write, before: Promise<unknown>): Promise<void> {
-    this.#isInstalling = true
+  async #writeAlone(write: Write, before: Promise<unknown>, isCurrent: () => boolean): Promise<void> {
+    this.#isWritingAlone = true
     await before
-    await this.events.install(write.ready)
+    // An earlier batch may have been refused.
+    if (!isCurrent()) return
+    if (write.ready.snapshot !== null) await this.events.install(write.ready)
     await this.#append(write)
   }
 
-  /** Submits the batches that had to wait, up to and including the next one with a snapshot. */
-  #installed(): void {
-    this.#isInstalling = false
+  /** Submits the batches that had to wait, up to and including the next one that is written alone. */
+  #resume(): void {
+    this.#isWritingAlone = false
     for (const write of this.#queue) {
       this.#submit(write)
-      if (write.ready.snapshot !== null) return
+      if (this.#isWritingAlone) return
     }
   }
 
   #failed(error: CodedError): void {
     this.#attempt += 1
-    this.#isInstalling = false
+    this.#isWritingAlone = false
     this.#tail = Promise.resolve()
     if (error.outcome === 'unknown') {
       this.#stopped = true
@@ -142,7 +158,7 @@ export class ReadyWriter {
     this.events.refused(error, isFirst)
     this.#retry = this.clock.after(retryMs, () => {
       this.#retry = null
-      this.#installed()
+      this.#resume()
     })
   }
 }

@@ -15,12 +15,15 @@ import {type DialEnv, type DialOptions, dial} from '../../env/net/dial.js'
 import {FrameKind} from '../../env/net/frame.js'
 import {encodeIntroduction, type Introduction} from '../../env/net/introduction.js'
 import type {Address} from '../../env/net/network.js'
+import {entryBytes} from '../../raft/entry.js'
 import {encodePacket, type GroupMessage} from './wire-message.js'
 
 /** Limit on the messages that wait for the end of the turn or for the connection. */
 const queueMessagesMax = 50_000
 /** Limit on the messages of one packet; it is small enough that other frames can be sent between two packets. */
 const packetMessagesMax = 1_000
+/** A packet ends once its entries have so many bytes. The receiver would refuse a frame with those of all groups. */
+const packetBytesMax = 4 * 1024 * 1024
 const backOffMs = {first: 20, max: 1_000}
 
 export interface LineOptions extends DialOptions {
@@ -110,10 +113,7 @@ export class PeerLine {
     }
     const queue = this.#queue
     this.#queue = []
-    for (let from = 0; from < queue.length; from += packetMessagesMax) {
-      const packet = encodePacket(queue.slice(from, from + packetMessagesMax))
-      this.#connection.send(0, FrameKind.packet, packet)
-    }
+    for (const packet of packetsOf(queue)) this.#connection.send(0, FrameKind.packet, encodePacket(packet))
   }
 
   /** Whether the connection may lead to another node: one of an earlier version drops messages that are not for it. */
@@ -185,4 +185,19 @@ export class PeerLine {
       if (!this.#closed) this.options.lost()
     })
   }
+}
+
+function* packetsOf(queue: readonly GroupMessage[]): Generator<readonly GroupMessage[]> {
+  let packet: GroupMessage[] = []
+  let bytes = 0
+  for (const one of queue) {
+    if (packet.length === packetMessagesMax || bytes >= packetBytesMax) {
+      yield packet
+      packet = []
+      bytes = 0
+    }
+    packet.push(one)
+    if (one.message.type === 'append') for (const entry of one.message.entries) bytes += entryBytes(entry)
+  }
+  yield packet
 }

@@ -8,7 +8,7 @@
  */
 import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {isDamage, writeSealed} from '../../env/files/sealed-file.js'
 import {BatchedAppends} from '../batched-appends.js'
@@ -107,8 +107,7 @@ async function repair(env: LogEnv, options: SharedLogOptions): Promise<void> {
     }
   } catch (thrown) {
     await disk.remove(repaired)
-    const {code} = Object(thrown) as {code?: unknown}
-    if (code === 'ENOSPC' || code === 'EDQUOT')
+    if (isDiskFull(thrown))
       throw exhausted(`the disk has no room for a new log in place of the damaged one in ${directory}`, thrown)
     throw thrown
   } finally {

@@ -5,7 +5,7 @@
  * that a crash interrupted are cut off. Any other difference from what was synced is damage, and stops the start with
  * DATA_CORRUPT.
  */
-import {type Disk, type DiskFile, writeFileAtomic} from '../../env/disk.js'
+import {type Disk, type DiskFile, isDiskFull, writeFileAtomic} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {Failpoints} from '../../env/failpoints.js'
 import {decodeFooter, decodeTrailer, footerIn, trailerBytes} from './footer.js'
@@ -100,7 +100,7 @@ class Recovery {
     } catch (thrown) {
       // A full disk can still be read, and the failure described above has other causes, so the start continues without
       // the copy.
-      if ((thrown as NodeJS.ErrnoException).code !== 'ENOSPC') throw thrown
+      if (!isDiskFull(thrown)) throw thrown
       await this.disk.remove(`${path}.tmp`)
     }
   }

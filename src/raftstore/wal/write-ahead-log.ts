@@ -14,16 +14,16 @@
  * - Every write is followed by another record. If no further write comes, a trailing marker is written, a record that
  *   changes nothing. Without it, damage to the last acknowledged write would pass for a write that a crash interrupted,
  *   and entries or a vote would be lost unnoticed.
- * - If the disk is full, the write is undone durably and refused with outcome `rejected`. Any other failure makes the
- *   log unusable: the kernel may have dropped the data that it failed to write, so nothing is retried and the process
- *   must stop.
+ * - If the disk is full, or no descriptor is left for the next segment, the write is undone durably and refused with
+ *   outcome `rejected`. Any other failure makes the log unusable: the kernel may have dropped the data that it failed to
+ *   write, so nothing is retried and the process must stop.
  *
  * Reading order: record, opening, footer, segment (the files); entry-positions, group-state, log-state (memory); scan,
  * recovery (restart); wal-group, reader; this file; survey, repair (a damaged log).
  */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
 import {nextTurn, type Timer} from '../../env/clock.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {DirectoryLock} from '../../env/process/directory-lock.js'
 import {assert} from '../../errors/assert.js'
@@ -297,9 +297,14 @@ export class WriteAheadLog implements SharedLog {
       this.#active = next
       return next
     } catch (thrown) {
+      const next = `${this.#options.directory}/${segmentName(this.#lastSequence + 1)}`
+      if (lacksDescriptor(thrown) && !(await this.#disk.exists(next))) {
+        await full.cutBack()
+        throw exhausted('too many files are open', thrown)
+      }
       if (!isFull(thrown)) throw thrown
       // The unfinished next segment must be removed durably before the full one is written to again.
-      await this.#disk.remove(`${this.#options.directory}/${segmentName(this.#lastSequence + 1)}`)
+      await this.#disk.remove(next)
       await this.#disk.syncDirectory(this.#options.directory)
       await full.cutBack()
       throw exhausted('the disk is full', thrown)
@@ -364,8 +369,11 @@ function recordsIn(changes: readonly Change[]): number {
   return changes.reduce((sum, {records}) => sum + records.length, 0)
 }
 
+function lacksDescriptor(thrown: unknown): boolean {
+  return ['EMFILE', 'ENFILE'].includes((thrown as NodeJS.ErrnoException).code ?? '')
+}
+
 /** A failed sync never counts as a full disk, whatever its error code. */
 function isFull(thrown: unknown): boolean {
-  const {code} = Object(thrown) as {code?: unknown}
-  return !(thrown instanceof SyncFailed) && (code === 'ENOSPC' || code === 'EDQUOT')
+  return !(thrown instanceof SyncFailed) && isDiskFull(thrown)
 }

@@ -86,6 +86,13 @@ function command(bytes: number): object {
 }
 
 describe('messages between two hosts', () => {
+  it('arrive although the groups together send more in one turn than a frame may have', async () => {
+    const [one, two] = await pair()
+    for (let group = 1; group <= 5; group++) one.send(2, command(14 * 1024 * 1024), group)
+    await until('all messages have arrived', async () => two.received.length === 5)
+    expect(two.received.map(({group}) => group)).toEqual([1, 2, 3, 4, 5])
+  })
+
   it('arrive in order on each connection, whatever their group', async () => {
     const [one, two] = await pair()
     for (let round = 0; round < 1_000; round++) {
