@@ -121,6 +121,11 @@ export const documentsChinese = {
     '请用较小的行组写出，例如在 pandas 中：to_parquet(…, row_group_size=10000)',
   '{} cannot be read as Parquet: {}': '{0} 无法作为 Parquet 读取：{1}',
   '{} has a row group of {} MiB, which has to be read as a whole': '{0} 有一个 {1} MiB 的行组，必须整体读取',
+  'the interrupted import of {} had another sheet, other vectors or other options':
+    '{0} 被中断的导入使用的是另一个工作表、其他向量或其他选项',
+  'it can be read in two ways; name the decimal sign: --decimal . or --decimal ,':
+    '它有两种读法；请指明小数点符号：--decimal . 或 --decimal ,',
+  'an export needs a file, plain or with the ending .gz, not {}': '导出需要一个普通文件或以 .gz 结尾的文件，而不是 {0}',
   '{} has changed since its import was interrupted': '{0} 在导入中断之后已改变',
   '{} has elements of the type {}, not numbers': '{0} 的元素类型是 {1}，不是数字',
   '{} has no rows': '{0} 没有行',

@@ -55,7 +55,8 @@ async function* pieces(
   }
   let pending = prepared(sample)
   for await (const more of text) {
-    yield reader.read(pending, false)
+    // The parser takes a quote before half a CRLF for a misplaced one.
+    yield reader.read(pending.endsWith('\r') ? pending.slice(0, -1) : pending, false)
     pending = pending.slice(reader.consumed)
     if (pending.length > rowCharactersMax) {
       yield reader.skipLine(pending)

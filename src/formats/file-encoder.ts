@@ -29,7 +29,7 @@ export async function fileEncoder(
 ): Promise<FileEncoder> {
   const format = named ?? formatNamed(path) ?? 'jsonl'
   const encoder = await encoderOf(format, columns, state, guardsFormulas)
-  return path.endsWith('.gz') ? packedEncoder(encoder) : encoder
+  return /\.gz$/i.test(path) ? packedEncoder(encoder) : encoder
 }
 
 async function encoderOf(

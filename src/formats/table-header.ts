@@ -32,9 +32,11 @@ export function tableHeader(
     filled(row) * 2 > used.length || (used.length === 2 && filled(row) === 1 && Boolean(row[used[1] ?? 0]?.trim()))
   const at = Math.max(
     0,
-    rows.findIndex((row) => row.length >= width && isHeader(row)),
+    rows.findIndex((row) => row.length > (used.at(-1) ?? 0) && isHeader(row)),
   )
+  // The rows below it may end with a delimiter.
   const header = (rows[at] ?? []).map((cell) => cell.trim())
+  if (header.length > (used.at(-1) ?? 0)) while (header.length < width) header.push('')
   if (header.length > 1 && header.every((cell) => number.test(cell)) && header.some((cell) => /\D/.test(cell))) {
     return {rowsAbove: at, columns: header.map((_, column) => String(column))}
   }

@@ -21,7 +21,7 @@ export class VectorEncoder {
     if (format !== 'npy' && format !== 'fvecs' && format !== 'ivecs')
       throw new CodedError('USAGE', sentence`--vectors ${path} does not end with .npy, .fvecs or .ivecs`)
     this.#format = format
-    this.#isPacked = path.endsWith('.gz')
+    this.#isPacked = /\.gz$/i.test(path)
   }
 
   /** The beginning of the file. It is written again at the end, when the number of vectors is known. */

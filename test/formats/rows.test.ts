@@ -268,3 +268,21 @@ test('in CSV, two quotes are an empty text, and an empty cell is nothing', async
     ['1', '"', ''],
   ])
 })
+
+test('the header stays the header if only the rows below it end with a delimiter', async () => {
+  const {columns, rows} = await read('trailing.csv', 'id,name,city\np1,lamp,Rome,\np2,desk,Oslo,\n')
+  expect([columns.slice(0, 3), rows.map(({cells}) => cells[0])]).toEqual([
+    ['id', 'name', 'city'],
+    ['p1', 'p2'],
+  ])
+})
+
+test('no row is lost where a chunk of the file ends between a closing quote with CR and the LF', async () => {
+  const row = 'a,"x\r\ny"\r\n'
+  const count = 60_000
+  // One of the shifts puts each character of a row at the end of a chunk.
+  for (let shift = 0; shift < row.length; shift++) {
+    const {rows} = await read('crlf.csv', `id,text${'t'.repeat(shift)}\r\n${row.repeat(count)}`)
+    expect([rows.length, rows.every(({cells}) => cells[1] === 'x\r\ny')]).toEqual([count, true])
+  }
+})

@@ -334,3 +334,10 @@ test.each([
     ),
   ).toBe(text)
 })
+
+test('a short row gets no elements of a vector from the row before it', async () => {
+  const eight = (of: (at: number) => unknown) => Array.from({length: 8}, (_, at) => of(at))
+  const text = `id,${eight((at) => `v${at}`)}\na,${eight(() => 0.5)}\nb,${eight(() => 1.5)}\nc,9.5\n`
+  const documents = await documentsOf('short.csv', text)
+  expect(documents).toMatchObject([{_id: 'a'}, {_id: 'b'}, expect.stringContaining('element 2 is null')])
+})

@@ -59,19 +59,26 @@ describe('a file shows its conventions', () => {
   const none = {decimal: null, dates: null}
   const {double, long, date} = FieldType
 
-  test.each([
+  test.each<[WrittenCell[], string, string | null, string[]?]>([
     [cells(double, '1,234', '0,5'), ',', null],
     [cells(double, '1.234', '0,5'), ',', null],
     [cells(double, '1,234', '0.5'), '.', null],
-    [cells(double, '1.234', '2.345'), '.', null],
+    [cells(double, '1.234', '2.345'), '.', null, ['either']],
     [cells(double, '1,234.5'), '.', null],
     [cells(long, '1,234'), '.', null],
     [cells(long, '1.234'), ',', null],
-    [cells(date, '01/02/2024', '13/02/2024'), '.', 'dmy'],
-    [cells(date, '01/02/2024', '02/13/2024'), '.', 'mdy'],
-    [cells(date, '2024-01-02', '02/02/2024'), '.', null],
-  ])('%#', (written, decimal, dates) => {
-    expect(conventionsOf(written, none, false)).toEqual({decimal, dates})
+    [cells(date, '01/02/2024', '13/02/2024'), '.', 'dmy', ['either']],
+    [cells(date, '01/02/2024', '02/13/2024'), '.', 'mdy', ['either']],
+    [cells(date, '2024-01-02', '02/02/2024'), '.', null, ['either']],
+  ])('%#', (written, decimal, dates, undecided = undefined) => {
+    expect(conventionsOf(written, none, false)).toEqual({decimal, dates, undecided})
+  })
+
+  test('and a later number that needs a sign which those rows do not show is refused', () => {
+    const field = {name: 'x', type: double, dimension: 0, isIndexed: false, hasTextIndex: false, hasOwnIndex: false}
+    const read = cellReader(field, conventionsOf(cells(double, '12'), none, true))
+    expect(read('2.5')).toBe('2.5')
+    for (const cell of ['1,250', '2.500']) expect(() => read(cell)).toThrow(CellFault)
   })
 
   test('or the operator decides', () => {
@@ -114,6 +121,11 @@ test.each([
   ['{}', []],
 ])('the list %s of PostgreSQL loses its braces, and nothing else', (cell, texts) => {
   expect(readerOf('stringArray')(cell)).toBe(JSON.stringify(texts))
+})
+
+test('numbers in a list of texts keep their digits, and eight digits that are a day are that day', () => {
+  expect(readerOf('stringArray')('[3.10, 3.9]')).toBe('["3.10","3.9"]')
+  expect([20240401, 20241401].map(readerOf('date'))).toEqual(['"2024-04-01T00:00:00Z"', '20241401'])
 })
 
 function readerOf(type: keyof typeof FieldType) {

@@ -14,7 +14,7 @@ import {CellFault, type DocumentField} from './document-schema.js'
 import {type VectorWriter, vectorArray} from './vector-writer.js'
 import {writtenDate} from './written-date.js'
 import {isShortened, withNumbers, writtenList, writtenStructure, writtenVector} from './written-list.js'
-import {type DecimalSign, writtenNumber} from './written-number.js'
+import {type DecimalSign, decimalSignIn, writtenNumber} from './written-number.js'
 
 const {max: stringBytesMax} = limits.string
 /** What programs write where a number or a date is missing. */
@@ -130,16 +130,21 @@ function dateIn(written: unknown, {dates}: Conventions, isTable: boolean): strin
   const isWhole = typeof cell === 'bigint' || (typeof cell === 'number' && Number.isInteger(cell))
   // A small number is what the server reads, too: seconds since 1970. In a spreadsheet, it may be a year or a count of days.
   const mayBeDays = isTable && typeof cell === 'number' && cell > 0 && cell < 100_000
-  if (isWhole && Math.abs(Number(cell)) < 1e9 && !mayBeDays) return String(cell)
+  // 20240401 is that day, as in CSV, and not a second in August 1970.
+  const isDay = isWhole && String(cell).length === 8 && writtenDate(String(cell), null) !== null
+  if (isWhole && Math.abs(Number(cell)) < 1e9 && !mayBeDays && !isDay) return String(cell)
   const text = isWhole ? String(cell) : typeof cell === 'string' ? cell : null
   const date = text === null ? null : writtenDate(text, dates)
   if (date === null) throw new CellFault(sentence`it is not a date, such as 2024-04-01 or 2024-04-01T08:00:00Z`)
   return JSON.stringify(date)
 }
 
-function numberIn(cell: unknown, type: FieldType, {decimal}: Conventions): string | null {
+function numberIn(cell: unknown, type: FieldType, {decimal, undecided = []}: Conventions): string | null {
   if (typeof cell === 'string') {
     if (cell.trim() === '' || standsForNothing(cell)) return null
+    const isInteger = type === FieldType.int || type === FieldType.long
+    if (undecided.length > 0 && /[.,]/.test(cell) && undecided.includes(decimalSignIn(cell, isInteger)))
+      throw new CellFault(sentence`it can be read in two ways; name the decimal sign: --decimal . or --decimal ,`)
     const text = writtenNumber(cell, decimal)
     if (text === null) throw new CellFault(sentence`it is not a number`)
     return checked(text, type, () => numberText(text, type, /^-?\d+$/.test(text)))

@@ -10,6 +10,8 @@ import {type DecimalSign, decimalSignIn} from './written-number.js'
 
 export interface Conventions {
   readonly decimal: DecimalSign
+  /** If the sign is only assumed: the kinds of numbers that cannot be read without knowing it. */
+  readonly undecided?: readonly ReturnType<typeof decimalSignIn>[]
   /** Null if no date needs it. */
   readonly dates: DateOrder | null
 }
@@ -31,19 +33,20 @@ export function conventionsOf(
   usesSemicolons: boolean,
 ): Conventions {
   return {
-    decimal: wanted.decimal ?? decimalSign(cells, usesSemicolons),
+    ...(wanted.decimal === null ? decimalSign(cells, usesSemicolons) : {decimal: wanted.decimal}),
     dates: wanted.dates ?? dateOrder(cells),
   }
 }
 
-function decimalSign(cells: readonly WrittenCell[], usesSemicolons: boolean): DecimalSign {
+function decimalSign(cells: readonly WrittenCell[], usesSemicolons: boolean): Omit<Conventions, 'dates'> {
   const proofs = cells
     .filter(({type}) => numberTypes.includes(type))
     .map((cell) => ({cell, proof: decimalSignIn(cell.text, integerTypes.includes(cell.type))}))
-  if (proofs.some(({proof}) => proof === '.')) return '.'
-  if (proofs.some(({proof}) => proof === ',')) return ','
-  const open = proofs.find(({proof}) => proof === 'either' || (usesSemicolons && proof === 'likely .'))
-  if (open === undefined) return '.'
+  if (proofs.some(({proof}) => proof === '.')) return {decimal: '.'}
+  if (proofs.some(({proof}) => proof === ',')) return {decimal: ','}
+  const undecided: Conventions['undecided'] = usesSemicolons ? ['either', 'likely .'] : ['either']
+  const open = proofs.find(({proof}) => undecided.includes(proof))
+  if (open === undefined) return {decimal: '.', undecided}
   throw ambiguous(open.cell, sentence`name the decimal sign: --decimal . or --decimal ,`)
 }
 

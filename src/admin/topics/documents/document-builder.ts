@@ -89,6 +89,8 @@ export function builderFor(
     let text = ''
     let fields = ''
     let at = 0
+    // A short row must not get elements of the row before it.
+    for (const elements of elementsByField.values()) elements.fill(null)
     try {
       for (; at < cells.length; at++) {
         const cell = cells[at]

@@ -71,6 +71,8 @@ export async function exportFile(
 ): Promise<ExportRow> {
   const {env} = session
   const {path, vectorsPath, filters} = options
+  if (/^-$|\.(?:zst|bz2|xz|zip)$/i.test(path))
+    throw new CodedError('USAGE', sentence`an export needs a file, plain or with the ending .gz, not ${path}`)
   const startedAtMs = env.clock.nowMs()
   const statePath = transferStatePath(session.options.stateDirectory, 'exports', resolve(path))
   if (options.resume) await undoHalfCompletion(env.disk, statePath, options)

@@ -32,6 +32,10 @@ export interface ImportState {
   readonly idPrefix: string
   /** The size of the imported file and a hash of its beginning. */
   readonly content: string
+  /** A hash of the options that decide which documents the rows become. Earlier versions kept none. */
+  readonly mapping?: string
+  /** The file with refused rows, if it cannot be beside the imported one. */
+  readonly refusedPath?: string
 }
 
 export interface RefusedRow extends RowFault {
@@ -48,7 +52,6 @@ const saveEveryMs = 1_000
 
 export class ImportLedger {
   readonly keysPath: string
-  readonly refusedPath: string
   #state: ImportState
   #nextBatch = 0
   #savedAtMs: number
@@ -65,9 +68,12 @@ export class ImportLedger {
     start: ImportState,
   ) {
     this.keysPath = statePath === null ? join(tmpdir(), `vearchctl-${start.idPrefix}keys.tmp`) : keysPathOf(statePath)
-    this.refusedPath = `${file.path}.rejected.jsonl`
     this.#state = start
     this.#savedAtMs = env.clock.nowMs()
+  }
+
+  get refusedPath(): string {
+    return this.#state.refusedPath ?? `${this.file.path}.rejected.jsonl`
   }
 
   get state(): ImportState {
@@ -105,18 +111,29 @@ export class ImportLedger {
       const done = this.#finished.get(this.#nextBatch)
       if (done === undefined) break
       this.#finished.delete(this.#nextBatch++)
+      const refusedBytes = await this.#appendRefused(done.refused)
       const before = this.#state
       this.#state = {
         ...before,
         rows: before.rows + done.keys.length + done.refused.length,
         refused: before.refused + done.refused.length,
-        refusedBytes: await this.#append(this.refusedPath, before.refusedBytes, this.#linesOf(done.refused)),
+        refusedBytes,
         keyBytes: await this.#append(this.keysPath, before.keyBytes, fingerprints(done.keys)),
       }
     }
     if (clock.nowMs() - this.#savedAtMs < saveEveryMs) return
     this.#savedAtMs = clock.nowMs()
     await this.save()
+  }
+
+  /** Returns the new length of the file. From a folder that cannot be written, it moves beside the keys. */
+  #appendRefused(rows: readonly RefusedRow[]): Promise<number> {
+    const append = () => this.#append(this.refusedPath, this.#state.refusedBytes, this.#linesOf(rows))
+    return append().catch((thrown: NodeJS.ErrnoException) => {
+      if (!['EROFS', 'EACCES', 'EPERM'].includes(thrown.code ?? '') || this.#state.refusedBytes > 0) throw thrown
+      this.#state = {...this.#state, refusedPath: `${this.keysPath}.rejected.jsonl`}
+      return append()
+    })
   }
 
   #linesOf(rows: readonly RefusedRow[]): Buffer {
@@ -148,13 +165,19 @@ export class ImportLedger {
 export async function startingState(
   {disk, random}: Env,
   {path, statePath, mayBegin}: {path: string; statePath: string | null; mayBegin: boolean},
-  {resume, startsAgain}: ImportOptions,
+  options: ImportOptions,
 ): Promise<ImportState> {
+  const {resume, startsAgain} = options
+  const mapping = statePath === null ? '' : await mappingOf(disk, options)
   const earlier = statePath === null ? null : await readImportState(disk, statePath)
   if (earlier !== null) {
-    if ((resume || earlier.rows === 0) && earlier.content === (await contentOf(disk, path))) return earlier
+    const isSameFile = earlier.content === (await contentOf(disk, path))
+    if (isSameFile && earlier.rows === 0) return {...earlier, mapping}
+    if (isSameFile && resume && (earlier.mapping ?? mapping) === mapping) return earlier
     if (resume) {
-      const detail = sentence`${path} has changed since its import was interrupted`
+      const detail = isSameFile
+        ? sentence`the interrupted import of ${path} had another sheet, other vectors or other options`
+        : sentence`${path} has changed since its import was interrupted`
       throw refused(detail, sentence`import it from the beginning with --force=unfinished`)
     }
     if (!startsAgain) {
@@ -168,7 +191,14 @@ export async function startingState(
   }
   const idPrefix = `${Buffer.from(random.bytes(5)).toString('hex')}-`
   const content = statePath === null ? '' : await contentOf(disk, path)
-  return {rows: 0, refused: 0, refusedBytes: 0, keyBytes: 0, idPrefix, content}
+  return {rows: 0, refused: 0, refusedBytes: 0, keyBytes: 0, idPrefix, content, mapping}
+}
+
+async function mappingOf(disk: Disk, {reading, map, skip, vectors, decimal, dates, usesRowNumbers}: ImportOptions) {
+  const {sheet, names, delimiter} = reading
+  const file = vectors && [vectors.field, await contentOf(disk, vectors.path)]
+  const decisive = [sheet, names, delimiter, [...map].sort(), skip.toSorted(), file, decimal, dates, usesRowNumbers]
+  return createHash('sha256').update(JSON.stringify(decisive)).digest('hex').slice(0, 16)
 }
 
 async function contentOf(disk: Disk, path: string): Promise<string> {

@@ -52,7 +52,12 @@ export function writtenList(text: string): readonly unknown[] | null {
   }
   // Round brackets and braces are also around ordinary words.
   if (!/^\s*(?:\[|array\(\[|[({]\s*['"])/.test(text)) return null
-  const value = jsonOrNull(text) ?? printedValue(text, (word) => (/^(?:None|NULL)$/.test(word) ? null : word))
+  const json = jsonOrNull(text)
+  // JSON would turn 3.10 into 3.1.
+  const isExact = json !== null && !(Array.isArray(json) && json.some((item) => typeof item === 'number'))
+  const value = isExact
+    ? json
+    : (printedValue(text, (word) => (/^(?:None|NULL|null)$/.test(word) ? null : word)) ?? json)
   return Array.isArray(value) ? value : null
 }
 

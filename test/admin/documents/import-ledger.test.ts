@@ -1,0 +1,54 @@
+import {mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterAll, expect, test} from 'vitest'
+import {ImportLedger, startingState} from '../../../src/admin/topics/documents/import-ledger.js'
+import type {ImportOptions} from '../../../src/admin/topics/documents/import-options.js'
+import type {OpenedFile} from '../../../src/admin/topics/documents/opened-file.js'
+import type {Disk} from '../../../src/env/disk.js'
+import {silentLog} from '../../../src/env/log.js'
+import {systemEnv} from '../../../src/env/system-env.js'
+import {plainReading} from '../../../src/formats/row-source.js'
+
+const directory = await mkdtemp(join(tmpdir(), 'ledger-'))
+afterAll(() => rm(directory, {recursive: true}))
+
+const env = systemEnv(silentLog)
+const path = join(directory, 'rows.csv')
+const vectors = {path: join(directory, 'vectors.jsonl'), field: null}
+const file = {path, source: {hasLines: true}} as OpenedFile
+const options: ImportOptions = {
+  ...{reading: plainReading, map: new Map(), skip: [], vectors, decimal: null, dates: null},
+  ...{usesRowNumbers: false, rowsMax: null, resume: false, startsAgain: false},
+}
+
+/** Leaves the state of an import that has written one row and refused one. */
+async function interrupted(name: string, disk: Disk = env.disk) {
+  await writeFile(path, 'id\na\nb\nc\n')
+  await writeFile(vectors.path, '[1]\n[2]\n[3]\n')
+  const place = {path, statePath: join(directory, name), mayBegin: true}
+  const ledger = new ImportLedger({...env, disk}, file, place.statePath, await startingState(env, place, options))
+  await ledger.finish(0, {keys: ['a'], refused: [{place: 3, field: null, value: null, reason: 'no', document: {}}]})
+  await ledger.save()
+  await ledger.close()
+  return {ledger, resume: (more = {}) => startingState(env, place, {...options, resume: true, ...more})}
+}
+
+test('an import is resumed only with the sheet, the columns and the vectors that it began with', async () => {
+  const {resume} = await interrupted('options')
+  expect(await resume()).toMatchObject({rows: 2})
+  const other = 'had another sheet, other vectors or other options'
+  await expect(resume({reading: {...plainReading, sheet: 'B'}})).rejects.toThrow(other)
+  await expect(resume({map: new Map([['title', 'id']])})).rejects.toThrow(other)
+  await writeFile(vectors.path, '[4]\n[5]\n[6]\n')
+  await expect(resume()).rejects.toThrow(other)
+})
+
+test('refused rows of a file in a read-only folder are kept with the state', async () => {
+  const readOnly = Object.assign(new Error('read-only'), {code: 'EROFS'})
+  const open: Disk['open'] = (name, how) =>
+    name.startsWith(path) ? Promise.reject(readOnly) : env.disk.open(name, how)
+  const {ledger, resume} = await interrupted('read-only', {...env.disk, open})
+  expect(await readFile(ledger.refusedPath, 'utf8')).toContain('"line":3')
+  expect(await resume()).toMatchObject({refused: 1, refusedPath: ledger.refusedPath})
+})
