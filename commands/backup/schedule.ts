@@ -56,6 +56,7 @@ No keys are stored: for S3, each master and partition server uses its own creden
       keep_seconds: seconds(keep),
       log_seconds: noLog ? 0 : seconds(logEvery),
     }
-    return this.ask(scheduleRequest({db, space}, storage, {...times, bytes_per_second: rate}))
+    const settings = {...times, bytes_per_second: rate}
+    return this.ask(await scheduleRequest(await this.session.reading(), {db, space}, storage, settings))
   }
 }

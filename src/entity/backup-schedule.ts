@@ -5,6 +5,8 @@ import type {SpaceId} from './ids.js'
 /** The `space_name` of a schedule for all spaces of a db that have none of their own. */
 export const everySpace = '*'
 
+export const keepSecondsDefault = 7 * 86_400
+
 /** What an operator has asked for. Stored at `P/vearchctl/backups/schedules/<db>/<space>`. */
 export interface BackupSchedule {
   readonly db_name: string

@@ -5,12 +5,15 @@
  * `GOLDEN=write` writes.
  */
 import {execFileSync} from 'node:child_process'
-import {readFileSync} from 'node:fs'
+import {existsSync, readFileSync} from 'node:fs'
 import {mkdir, mkdtemp, readdir, readFile, rename, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, expect, test} from 'vitest'
-import {secondText} from '../../src/backup/log/log-index.js'
+import {readLogIndex, secondText} from '../../src/backup/log/log-index.js'
+import {openObjectStore} from '../../src/backup/object-store.js'
+import {silentLog} from '../../src/env/log.js'
+import {systemEnv} from '../../src/env/system-env.js'
 import {TestCluster} from '../harness/cluster.js'
 import {etcdClient} from '../harness/etcd-client.js'
 import {runCli, runJson} from '../harness/run-cli.js'
@@ -257,7 +260,7 @@ test('an interrupted command says that its backup goes on', async () => {
   )
 })
 
-test('the backups of a deleted space do not expire with those of a new one of its name', async () => {
+test('the backups and the log of a deleted space do not expire with those of a new one of its name', async () => {
   const place = join(home, 'again')
   await mkdir(place)
   const fields = [{name: 'v', type: 'vector', dimension: 4, index: {name: 'v', type: 'FLAT'}}]
@@ -270,7 +273,15 @@ test('the backups of a deleted space do not expire with those of a new one of it
   await create()
   expect((await begin()).code).toBe(0)
   await until('there is a backup', async () => (await versions()).length > 0, 60_000, 300)
+  const log = join(place, 'test', 'backup', 'db', 'again', '_log')
+  const store = openObjectStore({kind: 'directory', path: place}, systemEnv(silentLog))
+  const runs = async () => (await readLogIndex(store, {cluster: 'test', db: 'db', space: 'again'})).map(({id}) => id)
   await cluster.ask('DELETE', '/dbs/db/spaces/again')
+  const [run] = await runs()
+  // It stands for a chunk of writes after the last backup.
+  const chunk = join(log, String(run), '1', '999998-999999-1')
+  await mkdir(join(chunk, '..'), {recursive: true})
+  await writeFile(chunk, '')
   const last = (await versions()).at(-1) ?? ''
   await nextSecond()
   await create()
@@ -282,5 +293,21 @@ test('the backups of a deleted space do not expire with those of a new one of it
     return [...seen].some((version) => !present.includes(version))
   }
   await until('a backup of the new space has expired', hasExpired, 60_000, 300)
-  expect(await versions()).toContain(last)
+  seen.clear()
+  await until('the log has been trimmed since', hasExpired, 60_000, 300)
+  expect([await versions(), await runs(), existsSync(chunk)]).toEqual([
+    expect.arrayContaining([last]),
+    expect.arrayContaining([run]),
+    true,
+  ])
+})
+
+test('a renamed space keeps its schedule, and a shorter retention is a destructive change', async () => {
+  const place = join(home, 'again')
+  await cluster.ask('PUT', '/dbs/db/spaces/again', {name: 'renamed'})
+  const row = async () => (await cli('backup', 'schedule', 'db/renamed')).body.data?.[0]
+  await until('it is backed up under its new name', async () => (await row())?.newest != null, 60_000, 300)
+  await cli('backup', 'schedule', 'db/renamed', '--to', place, '--keep=30d')
+  const {body} = await cli('backup', 'schedule', 'db/renamed', '--to', place, '--dry-run')
+  expect(body.data?.[0]?.step).toBe('schedule backups of db/renamed, and keep them for 7d instead of 30d')
 })

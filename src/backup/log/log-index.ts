@@ -60,6 +60,10 @@ export function partitionLayout(space: Space): string {
   return [...Object.values(identityOf(space)), ...partitions].join()
 }
 
+export function isRunOf(space: Space, {layout}: LogRun): boolean {
+  return layout.startsWith(`${partitionLayout({...space, partitions: []})},`)
+}
+
 export function shippedUntil({tracks}: LogRun): number {
   return Math.min(...Object.values(tracks).map(({until}) => until))
 }

@@ -1,6 +1,6 @@
 /** Chooses the backup and the part of the shipped log that give a space as it was at a second. */
 import type {SpaceBackup} from '../../entity/backup.js'
-import {paramError} from '../../errors/coded-error.js'
+import {paramError, tolerating} from '../../errors/coded-error.js'
 import {backupNames, readListedBackup} from '../backup-catalogue.js'
 import type {BackedUpSpace} from '../backup-layout.js'
 import type {ObjectStore} from '../object-calls.js'
@@ -26,7 +26,10 @@ export async function restorePoint(
   const runs = await readLogIndex(store, space)
   const backups: SpaceBackup[] = []
   for (const name of await backupNames(store, space)) {
-    const backup = (version ?? name.version) === name.version ? await readListedBackup(store, name) : null
+    if ((version ?? name.version) !== name.version) continue
+    // Every backup that reaches the second gives the same documents, so a damaged one matters only if it is named.
+    const reading = readListedBackup(store, name)
+    const backup = await (version === undefined ? reading.catch(tolerating('DATA_CORRUPT', null)) : reading)
     if (backup !== null) backups.push(backup)
   }
   const periodsOf = (backup: SpaceBackup) => restorablePeriods(backup, runs)

@@ -5,7 +5,7 @@
 import {isAbsolute} from 'node:path'
 import {isAllowed, isPlainPath, parseEndpoint, regionOf, storageAddress} from '../../backup/storage-address.js'
 import type {BackupStorage} from '../../entity/backup.js'
-import {type BackupSchedule, everySpace} from '../../entity/backup-schedule.js'
+import {type BackupSchedule, everySpace, keepSecondsDefault} from '../../entity/backup-schedule.js'
 import type {RequestContext} from '../../entity/request.js'
 import {allows, builtInRoles, rootRoleName} from '../../entity/role.js'
 import {type CodedError, paramError} from '../../errors/coded-error.js'
@@ -189,7 +189,7 @@ function wantedSchedule(body: unknown): Omit<BackupSchedule, 'db_name' | 'space_
     return {
       storage,
       every_seconds: seconds('every_seconds', {fallback: 86_400, min: 1, max: 2 ** 31}),
-      keep_seconds: seconds('keep_seconds', {fallback: 7 * 86_400, min: 1, max: 2 ** 31}),
+      keep_seconds: seconds('keep_seconds', {fallback: keepSecondsDefault, min: 1, max: 2 ** 31}),
       log_seconds: seconds('log_seconds', {fallback: 10, min: 0, max: 600}),
       ...withoutUndefined({bytes_per_second: rate}),
     }

@@ -314,9 +314,12 @@ export class RunningTask {
     this.#written = this.#written.then(() => this.#change((task) => task)).catch(() => {})
   }
 
+  /** If the metadata cannot be written, that is repeated in the background: the claim would stay as long as this master's lease. */
   async #end(change: (task: BackupTask) => BackupTask): Promise<void> {
     await this.#written
-    await this.#change(change, [{type: 'delete', key: this.claim}])
+    const write = () => this.#change(change, [{type: 'delete', key: this.claim}])
+    const repeat = (call: Call) => persistently(this.dependencies, {what: 'the metadata', waits: () => {}}, call, write)
+    await write().catch(() => this.background.run('end of a backup or restore', taskTimeoutMs, repeat))
   }
 
   /** Has no effect if another task has replaced this one, which can happen after the master had lost its lease. */

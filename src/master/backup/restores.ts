@@ -97,6 +97,10 @@ export class Restores {
     for (const name of found.filter(({version}) => request.version === undefined || version === request.version)) {
       if (!spaces.has(name.space) && (await readListedBackup(store, name)) !== null) spaces.add(name.space)
     }
+    for (const space of spaces) {
+      if ((await spaceOrNull(this.dependencies, db, space, call)) !== null)
+        throw new CodedError('SPACE_EXIST', `db:[${db.name}] space:[${space}] already exists, so no space was restored`)
+    }
     let begun: BegunBackup | null = null
     for (const space of spaces) {
       begun = await this.begin(dbName, space, {...request, source: {...request.source, space}}, call)

@@ -31,6 +31,8 @@ export interface SchedulerParts {
 
 /** Ends the versions of scheduled backups. No other backup expires. */
 const suffix = '-auto'
+/** A client may give its own backup that suffix too. */
+const scheduledVersion = new RegExp(`^\\d{14}${suffix}$`)
 const pollMs = 500
 /** The pause after a failed backup doubles up to this, or up to the interval if that is shorter. */
 const retrySecondsMax = 3_600
@@ -134,7 +136,7 @@ export class ScheduledSpace {
    * restore is running that may need what has expired; a later call deletes the rest.
    */
   async #expire(call: Call): Promise<void> {
-    const names = (await backupNames(this.#store, this.#source)).filter(({version}) => version.endsWith(suffix))
+    const names = (await backupNames(this.#store, this.#source)).filter(({version}) => scheduledVersion.test(version))
     let oldest: SpaceBackup | null = null
     const own = new Set(names)
     for (const name of names.filter(({version}) => version <= (this.state.newest?.version_id ?? ''))) {

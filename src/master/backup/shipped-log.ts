@@ -2,6 +2,7 @@
 import {type BackedUpSpace, logIndexKey, logOf, trackPrefix} from '../../backup/backup-layout.js'
 import {logChunkNamed} from '../../backup/log/log-chunks.js'
 import {
+  isRunOf,
   type LogRun,
   partitionLayout,
   readLogIndex,
@@ -50,23 +51,26 @@ export class ShippedLog {
     })
   }
 
-  /** Removes the log from before this backup. */
+  /** Removes the log from before this backup. That of an earlier space with the same name stays, as its backups do. */
   async dropBefore(backup: SpaceBackup, {signal}: Call): Promise<void> {
-    const [oldest] = await this.#turns.run(async () => {
+    const kept = await this.#turns.run(async () => {
       const runs = await readLogIndex(this.store, this.source)
       const own = runContinuing(backup, runs)
+      const isNeeded = (run: LogRun) => run === own || run === runs.at(-1) || shippedUntil(run) * 1_000 >= backup.began
       const kept = runs
-        .filter((run) => run === own || run === runs.at(-1) || shippedUntil(run) * 1_000 >= backup.began)
+        .filter((run) => isNeeded(run) || !isRunOf(backup.space, run))
         .map((run) => (run === own ? beginningAt(backup, run) : run))
       if (runs.length > 0) await writeLogIndex(this.store, this.source, kept)
       return kept
     })
-    if (oldest === undefined) return
     const prefix = logOf(this.source)
     for (const key of await this.store.keys(prefix, signal)) {
-      const [run, partition = '', name = ''] = key.slice(prefix.length).split('/')
-      const isBefore = (logChunkNamed(name)?.last ?? Infinity) <= (oldest.tracks[partition]?.after ?? 0)
-      if (Number(run) < oldest.id || (Number(run) === oldest.id && isBefore)) await this.store.remove(key, signal)
+      const [id, partition = '', name = ''] = key.slice(prefix.length).split('/')
+      const run = kept.find((one) => one.id === Number(id))
+      // A run after the last one has begun since the index was read.
+      const isDropped = run === undefined && Number(id) < (kept.at(-1)?.id ?? 0)
+      const isBefore = (logChunkNamed(name)?.last ?? Infinity) <= (run?.tracks[partition]?.after ?? -1)
+      if (isDropped || isBefore) await this.store.remove(key, signal)
     }
   }
 

@@ -1,3 +1,4 @@
+import type {BackupSchedule} from '../../entity/backup-schedule.js'
 import type {Db} from '../../entity/db.js'
 import type {FieldSpec} from '../../entity/field.js'
 import {asText, stringifyJson} from '../../entity/json.js'
@@ -6,6 +7,7 @@ import type {SpaceInfo} from '../../entity/report.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import type {Operation} from '../../meta/store.js'
 import {amend, asRead} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, requireCreated, spaceOrNull} from '../dependencies.js'
 import {changesPartitions, type PartitionChanges, type PartitionUpdate} from '../repartition/partition-changes.js'
@@ -115,17 +117,28 @@ export class Spaces {
         version: stored.value.version + 1,
       }
       const aliases = newName === name ? null : await this.#aliases.renaming(db.value, stored.value, newName, call)
+      const schedule = newName === name ? [] : await this.#scheduleCopy(db.value.name, name, newName, call)
       // Every creation and renaming compares the db's record, so two spaces of a db cannot take the same name.
       return {
         transaction: {
           compare: [unchanged(stored), unchanged(db), ...(aliases?.compare ?? [])],
-          then: [putRecord(stored.key, space), putRecord(db.key, db.value), ...(aliases?.then ?? [])],
+          then: [putRecord(stored.key, space), putRecord(db.key, db.value), ...(aliases?.then ?? []), ...schedule],
         },
         result: space,
       }
     })
     await tellPartitions(this.dependencies, space, call)
     return space
+  }
+
+  /** A space keeps its schedule of backups under its new name, unless that has one. The former name keeps it for its next space. */
+  async #scheduleCopy(db: string, from: string, to: string, call: Call): Promise<Operation[]> {
+    const {repository} = this.dependencies
+    const scheduleOf = (name: string) =>
+      repository.record<BackupSchedule>(repository.keys.backupSchedule(db, name), call)
+    const [own, other] = await Promise.all([scheduleOf(from), scheduleOf(to)])
+    if (own === null || other !== null) return []
+    return [putRecord(repository.keys.backupSchedule(db, to), {...own.value, space_name: to})]
   }
 }
 

@@ -1,7 +1,12 @@
 /** The schedules of backups, which the masters carry out, and what has become of them. */
 import {secondText} from '../../../backup/log/log-index.js'
 import {storageAddress} from '../../../backup/storage-address.js'
-import {type BackupSchedule, everySpace, type ScheduledBackups} from '../../../entity/backup-schedule.js'
+import {
+  type BackupSchedule,
+  everySpace,
+  keepSecondsDefault,
+  type ScheduledBackups,
+} from '../../../entity/backup-schedule.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {Listing} from '../../session/listing.js'
@@ -23,19 +28,26 @@ export interface ScheduleRow {
   readonly error: string | null
 }
 
-/** Without a storage, the request removes the schedule. */
-export function scheduleRequest(
+/** Without a storage, the request removes the schedule. It is destructive if backups will expire sooner than they do now. */
+export async function scheduleRequest(
+  meta: MetaReading,
   {db, space}: {readonly db: string; readonly space: string | null},
   storage: NamedStorage | null,
-  settings: object,
-): MasterRequest {
+  settings: {readonly keep_seconds: number | undefined},
+): Promise<MasterRequest> {
   const [name, path] = space === null ? [db, dbPath(db)] : [`${db}/${space}`, spacePath(db, space)]
   const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs: ['scheduleBackups'] as const}
   if (storage === null) return {...common, step: `end the scheduled backups of ${name}`, method: 'DELETE'}
   const body = {...settings, ...storage.body}
+  const scheduleOf = (spaceName: string) => meta.get(meta.keys.backupSchedule(db, spaceName))
+  const present = (await scheduleOf(space ?? everySpace)) ?? (await scheduleOf(everySpace))
+  const keptNow = present === null ? 0 : decodeRecord<BackupSchedule>(present.value).keep_seconds
+  const kept = settings.keep_seconds ?? keepSecondsDefault
+  const expiry = kept < keptNow ? `, and keep them for ${spanText(kept)} instead of ${spanText(keptNow)}` : ''
   return {
     ...common,
-    step: `schedule backups of ${name}`,
+    isDestructive: kept < keptNow,
+    step: `schedule backups of ${name}${expiry}`,
     method: 'PUT',
     body,
     after: settings,
