@@ -1,7 +1,7 @@
 import {partitionStates} from '../src/admin/snapshot/states/partition-health.js'
 import {listAliases} from '../src/admin/topics/entities/account-row.js'
 import {listDbs} from '../src/admin/topics/entities/db-row.js'
-import {listSpaces} from '../src/admin/topics/entities/space-row.js'
+import {listSpaces, spaceNamed} from '../src/admin/topics/entities/space-row.js'
 import {listLocks} from '../src/admin/topics/meta/lock-list.js'
 import {listNodes, nodeStates} from '../src/admin/topics/nodes/list-nodes.js'
 import {listPartitions} from '../src/admin/topics/partitions/list-partitions.js'
@@ -75,6 +75,8 @@ export default class Wait extends BaseCommand<typeof Wait> {
     const {timeout = timeoutMsDefault} = this.globals
     const {things: named} = this.args
     const kind = singular[named] ?? named
+    // A name without its db would match no space, which --gone takes for success.
+    if (kind === 'spaces' && this.args.name !== undefined) spaceNamed(this.args.name)
     const list = things[kind] ?? (() => Promise.reject(new Error('an option that is not offered')))
     const known = states[kind]
     if (state !== undefined && known?.includes(state) === false) {

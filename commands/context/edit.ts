@@ -8,6 +8,7 @@ export default class ContextEdit extends BaseCommand<typeof ContextEdit> {
   static override examples = ['<%= config.bin %> context edit']
 
   async run() {
+    this.refuseDryRun()
     await editFile(this.contexts.path, this.environment)
     return shown(await this.contexts.list(), contextView)
   }

@@ -120,10 +120,7 @@ A partition server keeps the node id of its data directory; a new server gets th
   }
 
   async run() {
-    if (this.globals['dry-run']) {
-      const hint = sentence`vearchctl config lint and vearchctl node preflight check the file and the machine`
-      throw new CodedError('USAGE', sentence`node start has no dry run`, {hint})
-    }
+    this.refuseDryRun(sentence`vearchctl config lint and vearchctl node preflight check the file and the machine`)
     const roles = this.#roles()
     const who = {roles, nodeId: this.#namedId(roles), servers: this.#servers(roles)}
     if (this.flags.preflight !== undefined && roles.includes('ps')) await this.#preflight()

@@ -52,8 +52,9 @@ export function hoistGlobals(argv: readonly string[]): string[] {
 }
 
 /** Adds the default value of `--watch`: the command line library does not support flags with an optional value. */
-function withDefaultValue(word: string): string {
-  return word === '--watch' || word === '-w' ? `--watch=${watchDefault}` : word
+function withDefaultValue(word: string, at: number, words: readonly string[]): string {
+  const hasValue = /^[\d.]+(?:ms|[smhd])$/.test(words[at + 1] ?? '')
+  return (word === '--watch' || word === '-w') && !hasValue ? `--watch=${watchDefault}` : word
 }
 
 function longName(word: string): string {

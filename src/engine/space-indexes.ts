@@ -38,7 +38,7 @@ function listed(space: FieldsAndIndexes): readonly SpaceIndex[] {
 
 /** `field` is the field in which an inline index is defined. */
 export function toSpaceIndex(spec: IndexSpec, field?: string): SpaceIndex {
-  const fields = spec.field_names ?? [spec.field_name ?? field ?? '']
+  const fields = spec.field_names?.length ? spec.field_names : [spec.field_name ?? field ?? '']
   return {name: spec.name || `__idx__${fields[0]}_${spec.type}`, type: spec.type, fields, params: spec.params ?? {}}
 }
 

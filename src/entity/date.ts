@@ -31,8 +31,9 @@ export function parseDate(text: string): bigint | null {
     date.getUTCHours() !== Number(hour) ||
     date.getUTCMinutes() !== Number(minute) ||
     date.getUTCSeconds() !== Number(second)
-  if (rolledOver) return null
-  const millis = BigInt(date.getTime() - zoneMinutes(zone) * 60_000)
+  const offset = zoneMinutes(zone)
+  if (rolledOver || offset === null) return null
+  const millis = BigInt(date.getTime() - offset * 60_000)
   return millis * nanosPerMilli + BigInt(fraction.padEnd(9, '0'))
 }
 
@@ -48,11 +49,12 @@ function fullYear(digits: string): number {
   return year >= 69 ? 1900 + year : 2000 + year
 }
 
-/** The offset east of Greenwich. The abbreviation of a zone is ambiguous and counts as UTC, as in Go. */
-function zoneMinutes(zone: string): number {
+/** The offset east of Greenwich; null if there can be none such. The abbreviation of a zone is ambiguous and counts as UTC, as in Go. */
+function zoneMinutes(zone: string): number | null {
   const match = /^([+-])(\d{2}):?(\d{2})$/.exec(zone)
   if (match === null) return 0
   const [, sign, hours, minutes] = match
+  if (Number(hours) > 24 || Number(minutes) > 60) return null
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes))
 }
 

@@ -9,8 +9,8 @@ import {parse, stringify} from 'lossless-json'
 /** Matches where an integer of 16 digits or more may be. A false match makes parsing slower, but not wrong. */
 const longInteger = /(?:^|[:,[\s-])\d{16,}(?![\d.eE])/
 
-/** Matches such an integer where it is a whole value, and what looks like that inside a string. */
-const longValues = /(^|[:,[\s])(-?[1-9]\d{15,})(?=\s*(?:[,\]}]|$))/g
+/** Matches a string, so that its content is skipped, or captures such an integer where it is a whole value. */
+const longValues = /"[^"\\]*(?:\\.[^"\\]*)*"?|(?<=^|[:,[\s])(-?[1-9]\d{15,})(?=\s*(?:[,\]}]|$))/g
 const mark = '\\u0000'
 
 /** Throws SyntaxError. */
@@ -19,14 +19,11 @@ export function parseJson(text: string): unknown {
   return parsedWithMarks(text) ?? parse(text, undefined, {parseNumber, onDuplicateKey: ({newValue}) => newValue})
 }
 
-/**
- * Passes the long integers through the built-in parser as strings that begin with a mark. Returns null if that fails. A
- * match inside a string always fails: the quote ends the string, and the backslash of the mark is not allowed behind it.
- */
+/** Passes the long integers through the built-in parser as strings that begin with a mark. Returns null if that fails. */
 function parsedWithMarks(text: string): unknown {
   if (text.includes(mark)) return null
   try {
-    return unmarked(JSON.parse(text.replace(longValues, `$1"${mark}$2"`)))
+    return unmarked(JSON.parse(text.replace(longValues, (match, digits) => (digits ? `"${mark}${digits}"` : match))))
   } catch {
     return null
   }

@@ -26,6 +26,8 @@ test.each<[string, Meaning]>([
   ['id next', command('ids:next')],
   ['partitions list -w', command('partitions:list', '--watch=2s')],
   ['meta show -- -w', command('meta:show', '--', '-w')],
+  ['partitions list --watch 5s', command('partitions:list', '--watch', '5s')],
+  ['-w 5s partitions list', command('partitions:list', '-w', '5s')],
   ['-w partitions list', command('partitions:list', '--watch=2s')],
   ['node start ps master --conf f', command('node:start', 'ps', 'master', '--conf', 'f')],
   ['--json partitions list', command('partitions:list', '--json')],

@@ -193,6 +193,15 @@ describe('the program', () => {
   })
 })
 
+test.each([
+  [['context', 'edit', '--dry-run'], 'context edit has no dry run'],
+  [['debug', 'bundle', '--dry-run'], 'debug bundle has no dry run'],
+  [['meta', 'diff', '@1', '--format', 'patch', '--filter', 'true'], 'takes no --filter'],
+])('%j is refused, because the flag would be ignored', async (words, message) => {
+  const {code, stderr} = await runCli(words)
+  expect([code, stderr]).toEqual([2, expect.stringContaining(message)])
+})
+
 describe('config show', () => {
   test('hides the password in the address of the collector, and suggests a key for an unknown one', async () => {
     const path = join(directory, 'tracer.toml')

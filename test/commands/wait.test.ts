@@ -21,6 +21,11 @@ beforeEach(async () => {
 })
 
 describe('wait', () => {
+  test('refuses a space without its db, which would count as gone', async () => {
+    const {code, body} = await wait('space img --gone')
+    expect([code, body.error?.message]).toEqual([2, expect.stringContaining('img is not a space name')])
+  })
+
   test('ends as soon as the condition is true', async () => {
     await alias('a', 'old')
     const waiting = wait('aliases a', '--for', 'space == "new"', '--timeout', '60s')

@@ -11,6 +11,7 @@ test.each([
   ['1a', 'db name : 1a can not start with num'],
   ['٣a', 'can not start with num'],
   ['Ⅷ', 'can not start with num'],
+  ['..', 'db name can not be ..'],
   ['_a', 'db name : _a can not start with _'],
   ['x'.repeat(513), 'longer than 512'],
   ['\ud800', 'can not has char'],

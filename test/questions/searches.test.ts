@@ -311,6 +311,21 @@ test('long texts that are no numbers, and names that are paths, are refused', as
   await expect(ask(database.url, 'POST', '/document/index', index)).rejects.toThrow('database should be a name')
 })
 
+test('an index with an empty list of field_names covers its field_name', async () => {
+  const indexes = [{name: 'i', type: 'FLAT', field_name: 'v', field_names: []}]
+  const fields = [{name: 'v', type: 'vector', dimension: 1}]
+  await ask(database.url, 'POST', '/dbs/db/spaces', {
+    name: 'listless',
+    partition_num: 1,
+    replica_num: 1,
+    fields,
+    indexes,
+  })
+  const space = database.client.space('db', 'listless')
+  await space.upsert([{_id: 'a', v: [1]}])
+  expect(await space.search({vectors: {v: [1]}})).toMatchObject([{_id: 'a'}])
+})
+
 test('the schema is changed through the client, which says what cannot be', async () => {
   const {schema} = notes
   await expect(schema.addFields([{name: 'text', type: 'string'}])).rejects.toThrow('can not be duplicate')

@@ -35,6 +35,7 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
   static override args = {file: string({description: 'file to write; default: a name with the current time'})}
 
   async run() {
+    this.refuseDryRun()
     const {nodes, 'exclude-nodes': excluded = [], 'size-limit': sizeMax = null, since} = this.flags
     const [only, without] = [nodes === undefined ? null : new Set(wordIds(nodes)), new Set(wordIds(excluded))]
     const isAsked = (node: number) => (only?.has(node) ?? true) && !without.has(node)

@@ -1,5 +1,5 @@
 import {collectSnapshot} from '../../../src/admin/snapshot/collect-snapshot.js'
-import {nodeNamed} from '../../../src/admin/topics/nodes/registered.js'
+import {nodeNamed, registeredServers} from '../../../src/admin/topics/nodes/registered.js'
 import {
   clearingObjections,
   clearingPlan,
@@ -37,6 +37,8 @@ export default class PartitionsQuarantineClear extends BaseCommand<typeof Partit
       collectSnapshot(this.session),
     ])
     const only = await nodeNamed(this.session, node)
+    // A server that is down or unknown has no rows either.
+    if (only !== null) await registeredServers(await this.session.reading(), [only])
     const rows = all.rows.filter((line) => only === null || line.node === only)
     if (rows.length === 0) return shown({...all, rows}, quarantineView)
     const objections = clearingObjections(rows, all.rows, snapshot)

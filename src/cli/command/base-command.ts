@@ -23,6 +23,7 @@ import {chooseTarget} from '../../admin/session/contexts/target.js'
 import {Session} from '../../admin/session/session.js'
 import type {PreparedAction} from '../../admin/topics/nodes/prepared-action.js'
 import type {Context} from '../../config/context.js'
+import {sentence, type Text} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {type Log, type LogFields, makeLog, silentLog} from '../../env/log.js'
 import {systemEnv} from '../../env/system-env.js'
@@ -227,14 +228,21 @@ export abstract class BaseCommand<C extends Parameters> {
     return {...shownRows([], view), isShown: true}
   }
 
+  /** For a command that cannot show what it would do. */
+  protected refuseDryRun(hint?: Text): void {
+    const detail = sentence`${this.id.replaceAll(':', ' ')} has no dry run`
+    if (this.globals['dry-run']) throw new CodedError('USAGE', detail, hint === undefined ? {} : {hint})
+  }
+
   async #prepare(): Promise<void> {
     this.words = await wordsFor(this.argv, this.#host.environment)
     const {args: ownArgs, flags: ownFlags, strict} = this.constructor as unknown as Parameters
     const parameters = {args: ownArgs, flags: {...globalFlags, ...ownFlags}, strict}
     const {flags, args, words, typed} = await parse(this.argv, parameters, this.id)
     this.flags = flags as typeof this.flags
-    // A command with an `--at` of its own works on the present metadata.
-    this.globals = ('at' in ownFlags ? {...flags, at: undefined} : flags) as typeof this.globals
+    // A command's own `--at` or `--key` names no revision and no private key.
+    const shadowed = ['at', 'key'].filter((name) => name in ownFlags).map((name) => [name, undefined])
+    this.globals = {...flags, ...Object.fromEntries(shadowed)} as typeof this.globals
     this.args = args as typeof this.args
     this.argvWords = words.map(String)
     this.env = systemEnv(this.globals.debug ? stderrLog({}) : silentLog)

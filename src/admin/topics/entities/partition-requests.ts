@@ -60,7 +60,7 @@ export function dropRange({db, name, record}: SpaceRow, range: string, keys: Key
   const partitions = record.partitions.filter((one) => one.name === range).map(({id}) => id)
   return {
     action: 'space ranges drop',
-    step: `drop range ${range} of ${db}/${name}, its partitions ${partitions.join(', ')} and all their documents`,
+    step: `drop range ${range} of ${db}/${name}, its partitions ${partitions.join(', ')} and all their documents${isPurge ? ', without a grace period' : ''}`,
     method: 'PUT',
     path: `${spacePath(db, name)}${isPurge ? '?purge=true' : ''}`,
     body: {operator_type: 'DROP', partition_name: range},

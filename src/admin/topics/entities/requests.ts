@@ -42,7 +42,7 @@ export function deleteSpace({db, name, record, key, dbId, id}: SpaceRow, keys: K
   const partitions = record.partitions.map((partition) => partition.id)
   return {
     action: 'space delete',
-    step: `delete space ${db}/${name}, its partitions ${partitions.join(', ')} and all their documents`,
+    step: `delete space ${db}/${name}, its partitions ${partitions.join(', ')} and all their documents${isPurge ? ', without a grace period' : ''}`,
     method: 'DELETE',
     path: `${spacePath(db, name)}${isPurge ? '?purge=true' : ''}`,
     isDestructive: true,
