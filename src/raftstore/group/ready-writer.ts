@@ -34,6 +34,8 @@ interface Write {
   readonly hardState: HardState | null
   /** Whether it replaces entries or the state. */
   readonly replaces: boolean
+  /** Settles when the log has finished every attempt at it. One may go on after a later batch was refused. */
+  attempts?: Promise<unknown>
 }
 
 export class ReadyWriter {
@@ -91,7 +93,7 @@ export class ReadyWriter {
     this.#stopped = true
     this.#attempt += 1
     this.#retry?.cancel()
-    await this.#tail.catch(() => {})
+    await Promise.allSettled(this.#queue.map(({attempts}) => attempts))
   }
 
   #submit(write: Write): void {
@@ -101,6 +103,8 @@ export class ReadyWriter {
     // After a refusal, one batch finds out whether there is room. The queue may be long by then.
     const isAlone = write.replaces || this.#isFull
     const written = isAlone ? this.#writeAlone(write, this.#tail, isCurrent) : this.#append(write)
+    write.attempts =
+      write.attempts === undefined ? written : Promise.allSettled([write.attempts, written]).then(() => {})
     this.#tail = Promise.all([this.#tail, written]).then(
       () => {
         if (!isCurrent()) return

@@ -63,6 +63,8 @@ export class Survey {
   readonly #doubtsOfMissing = new Set<number>()
   /** The size of everything that could not be read. */
   #unreadBytes = 0
+  /** What the scan of the last segment has not reached, although its footer gave the entries. */
+  #unscannedBytes = 0
   #lastSequence = 0
 
   private constructor(
@@ -197,7 +199,11 @@ export class Survey {
     const bytes = buffer.subarray(0, await file.read(buffer, 0))
     const salt = saltOf(bytes, sequence, path)
     const opening = salt === null ? null : recordAt(bytes, segmentHeaderBytes, salt)
+    const unscanned = this.#unscannedBytes
+    this.#unscannedBytes = 0
     if (salt === null || opening?.kind !== RecordKind.opening) {
+      // Only this opening could have told which votes and cuts those bytes had.
+      if (unscanned > 0) this.#unreadable(unscanned)
       // A crash during its creation leaves the last segment like this, before it holds any record.
       if (isLast && isNext && bytes.length <= segmentHeaderBytes + openingBytes(this.state.groups.size))
         return file.close()
@@ -211,11 +217,14 @@ export class Survey {
     this.state.segments.set(sequence, segment)
     if (!isNext && opening?.kind === RecordKind.opening) this.#suspectMissing(decodeOpening(opening.payload))
     const entries = opening?.kind === RecordKind.opening && !isLast ? footerOf(bytes, salt) : null
-    if (entries === null || opening === null) return this.#scan(bytes, segment, isLast)
+    const {records, sealed, end} = scanRecords(bytes, segmentHeaderBytes, salt)
+    // A footer has no cuts and drops, so it only stands in for records that are damaged.
+    if (entries === null || opening === null || sealed) return this.#scan(bytes, segment, isLast)
+    this.#unscannedBytes = bytes.length - end
     this.#apply(opening, segment)
     for (const entry of entries) this.state.addEntry(entry, segment)
     // The next segment repeats the hard states, unless it is missing.
-    for (const record of scanRecords(bytes, segmentHeaderBytes, salt).records) {
+    for (const record of records) {
       if (record.kind === RecordKind.hardState) this.state.apply(record, record.offset, segment)
     }
   }

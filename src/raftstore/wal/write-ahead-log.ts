@@ -19,7 +19,7 @@
  *   write, so nothing is retried and the process must stop.
  *
  * Reading order: record, opening, footer, segment (the files); entry-positions, group-state, log-state (memory); scan,
- * recovery (restart); wal-group, reader; this file; survey, repair (a damaged log).
+ * recovery (restart); wal-group, reader; this file; survey, open-shared-log (a damaged log).
  */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
 import {nextTurn, type Timer} from '../../env/clock.js'

@@ -46,8 +46,17 @@ function writerOn(log: GroupLog, isRefused: (index: number, term: number) => boo
   onTestFinished(() => writer.stop())
   const write = (number: number, ...entries: Entry[]) =>
     writer.write({number, entries, hardState: null, snapshot: null, mustSync: true} as unknown as Ready)
-  return {seen, write}
+  return {seen, write, stop: () => writer.stop()}
 }
+
+test('a stop waits for a batch that is still being written when a later one is refused', async () => {
+  const log = await newLog()
+  const {write, stop} = writerOn(log, (index) => index === 4)
+  write(1, entry(3, 1))
+  write(2, entry(4, 1))
+  await stop()
+  expect(termsOf(log)).toEqual([1, 1, 1])
+})
 
 test('no entry is written on top of one that a refused batch was to replace', async () => {
   const log = await newLog()

@@ -63,6 +63,49 @@ const flipped = (at: number) => (bytes: Buffer) => {
   return bytes
 }
 
+describe('a damaged opening record', () => {
+  const id = partitionId(1)
+  const entry = (index: number, bytes = 8) => ({index, term: 2, payload: Buffer.alloc(bytes, 'x')})
+
+  /** Returns the disk and the first segment, after `write` has filled that and another group has begun the next one. */
+  async function damagedAfter(write: (log: OpenSharedLog['log']) => Promise<unknown>) {
+    const disk = new SimDisk(new SeededRandom(1))
+    const {log} = await open(disk, 1_000)
+    // The trailing marker repeats the hard state of the first group, which must not be the one under test.
+    const other = log.group(partitionId(2))
+    await other.append([entry(1)])
+    await write(log)
+    await other.append([entry(2, 1_000)])
+    await log.close()
+    const [first = '', last = ''] = await segmentsOf(disk)
+    disk.damage(last, flipped(segmentHeaderBytes + recordHeaderBytes + 10))
+    return {disk, first}
+  }
+
+  it('does not undo the cuts of the segment before it', async () => {
+    const {disk} = await damagedAfter(async (log) => {
+      await log.group(id).append([entry(1), entry(2)])
+      await log.group(id).truncatePrefix(50, 2)
+      await log.group(id).append([entry(51)])
+    })
+    const opened = await open(disk)
+    expect([await entriesOf(opened, id), opened.damage.of(id)]).toEqual([[entry(51)], null])
+    await opened.log.close()
+  })
+
+  it('leads to a new term if a vote in the segment before it cannot be reached either', async () => {
+    const {disk, first} = await damagedAfter(async (log) => {
+      await log.group(id).append([entry(1)])
+      await log.group(id).saveHardState({term: 5, vote: 3, commit: 0})
+    })
+    const record = (await recordsIn(disk, first)).find(({kind, group}) => kind === RecordKind.entry && group === id)
+    disk.damage(first, flipped((record?.offset ?? 0) + recordHeaderBytes))
+    const {log} = await open(disk)
+    expect(log.group(id).hardState.term).toBeGreaterThan(5)
+    await log.close()
+  })
+})
+
 describe('one flipped byte in the log', () => {
   it.each([
     {place: 'the header of a record', at: 12, costs: 'nothing'},
