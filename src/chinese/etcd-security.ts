@@ -15,6 +15,9 @@ export const etcdSecurityChinese = {
   'the etcd of this master uses TLS, but the file has no [tls]': '此 master 的 etcd 使用 TLS，但文件中没有 [tls]',
   'put [tls] back; before you remove it, run vearchctl master etcd secure --undo':
     '请恢复 [tls]；删除它之前，先运行 vearchctl master etcd secure --undo',
+  "the etcd at {} is another cluster than this master's": '{0} 上的 etcd 与本 master 的不是同一个集群',
+  'masters that were added while no other one ran have begun an empty etcd. Stop them, move their etcd data away, and start them while a master with the metadata runs':
+    '在没有其他 master 运行时加入的 master 新建了一个空的 etcd。请停止它们，移走其 etcd 数据，并在持有元数据的 master 运行时再启动它们',
   'the other masters would refuse the certificate {}': '其他 master 会拒绝证书 {0}',
   'issue it with the extended key usages serverAuth and clientAuth':
     '签发时请带上扩展密钥用途 serverAuth 和 clientAuth',

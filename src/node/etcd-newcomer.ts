@@ -100,11 +100,12 @@ export class EtcdNewcomer {
     private readonly id: string,
   ) {}
 
-  /** Starts the member. Resolves when it has a vote. */
-  async start(supervisor: EtcdSupervisor): Promise<void> {
+  /** Starts the member that `prepare` gives. Resolves when it has a vote. */
+  async start(prepare: () => Promise<EtcdSupervisor>): Promise<void> {
     const over = new AbortController()
     this.env.log.info('etcd.joining', {name: this.spec.name, members: this.spec.initialCluster.length})
     try {
+      const supervisor = await prepare()
       await Promise.all([supervisor.start(), this.#promoted(over.signal)])
     } catch (thrown) {
       over.abort()

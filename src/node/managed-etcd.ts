@@ -28,6 +28,7 @@ import {etcdAccounts, metadataLogin} from './metadata-login.js'
 
 const membershipPollMs = 2_000
 const loginTimeoutMs = 30_000
+const clusterIdMs = 1_000
 /** The extended key usage of TLS clients. */
 const clientAuth = '1.3.6.1.5.5.7.3.2'
 
@@ -62,14 +63,14 @@ export class ManagedEtcd {
     this.endpoint = authorityOf(reachableHost(spec), spec.clientPort)
   }
 
-  /** Errors: those of `EtcdSupervisor.start`; META_REFUSED if etcd does not accept the signkey. */
+  /** Errors: those of `EtcdSupervisor.start`; META_REFUSED if etcd does not accept the signkey, or another master has another etcd. */
   async start(): Promise<void> {
     const {config, env} = this.node
     const newcomer = await newcomerTo(env, {config, spec: this.spec, signal: this.#stopping.signal})
     const spec = newcomer?.spec ?? this.spec
-    await this.#checkCertificate(spec)
-    const supervisor = await this.#supervise(spec)
-    await (newcomer?.start(supervisor) ?? supervisor.start())
+    const prepare = () => this.#checkCertificate(spec).then(() => this.#supervise(spec))
+    await (newcomer?.start(prepare) ?? prepare().then((supervisor) => supervisor.start()))
+    await this.#requireOneCluster()
     await this.#setLogin()
     if (config.tls !== null) this.#following = this.#follow(spec.isEncrypted)
   }
@@ -101,6 +102,25 @@ export class ManagedEtcd {
     throw new CodedError('CONFIG_ERROR', sentence`the other masters would refuse the certificate ${tls.cert_file}`, {
       hint: sentence`issue it with the extended key usages serverAuth and clientAuth`,
     })
+  }
+
+  /** New masters that find no running etcd begin their own. Clients would then read either one, depending on who answers. */
+  async #requireOneCluster(): Promise<void> {
+    const {config, env} = this.node
+    if (config.masters.length === 1) return
+    const etcd = new EtcdMaintenance(await etcdAccess(env.disk, config), {...env, log: silentLog})
+    const idOf = (endpoint: string) => etcd.clusterIdOf(endpoint, {timeoutMs: clusterIdMs}).catch(() => null)
+    const [own, ...ids] = await Promise.all([this.endpoint, ...etcd.endpoints].map(idOf))
+    etcd.close()
+    const foreign = etcd.endpoints.filter((_, at) => own && ids[at] && ids[at] !== own)
+    if (foreign.length === 0) return
+    throw new CodedError(
+      'META_REFUSED',
+      sentence`the etcd at ${foreign.join(', ')} is another cluster than this master's`,
+      {
+        hint: sentence`masters that were added while no other one ran have begun an empty etcd. Stop them, move their etcd data away, and start them while a master with the metadata runs`,
+      },
+    )
   }
 
   async #setLogin(): Promise<void> {

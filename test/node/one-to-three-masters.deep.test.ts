@@ -34,6 +34,21 @@ async function confWith(name: string, masters: readonly string[]): Promise<strin
   return conf
 }
 
+/** The entries of m2 and m3. */
+async function otherMasters(): Promise<string[]> {
+  const ports = await freePorts(6)
+  return ['m2', 'm3'].map((name) => {
+    const [api = 0, peer = 0, client = 0] = ports.splice(0, 3)
+    return `[[masters]]
+name = "${name}"
+address = "127.0.0.1"
+api_port = ${api}
+etcd_peer_port = ${peer}
+etcd_client_port = ${client}
+`
+  })
+}
+
 test('one master with embedded metadata becomes three with etcd', async () => {
   cluster = await TestCluster.start({embedded: true, withAuth: true})
   await cluster.createSpace({name: 'items', partition_num: 1, replica_num: 1, dimension: 2})
@@ -49,17 +64,7 @@ test('one master with embedded metadata becomes three with etcd', async () => {
   expect(moved.code, moved.stderr).toBe(0)
   expect(await found()).toMatchObject({documents: [{_id: 'a'}]})
 
-  const ports = await freePorts(6)
-  const others = ['m2', 'm3'].map((name) => {
-    const [api = 0, peer = 0, client = 0] = ports.splice(0, 3)
-    return `[[masters]]
-name = "${name}"
-address = "127.0.0.1"
-api_port = ${api}
-etcd_peer_port = ${peer}
-etcd_client_port = ${client}
-`
-  })
+  const others = await otherMasters()
   startMaster('m1', cluster.conf)
   await until('the first master serves', () => isReady('m1'), 60_000)
   // Nodes have logged in to the embedded metadata, which etcd refuses.
@@ -92,6 +97,31 @@ etcd_client_port = ${client}
   const created = await runCli(['db', 'create', 'third', '--conf', await confWith('m2', others), '--yes'])
   expect(created.code, created.stderr).toBe(0)
   expect(await found()).toMatchObject({documents: [{_id: 'a'}]})
+})
+
+test('masters that were added while the first was down are found out, and join it once their data is gone', async () => {
+  cluster = await TestCluster.start({ps: 0})
+  await cluster.ask('POST', '/dbs/kept')
+  await cluster.masters[0]?.process.end()
+  const others = await otherMasters()
+  const startOthers = async () => {
+    for (const name of ['m2', 'm3']) startMaster(name, await confWith(name, others))
+    await until('the new masters serve', async () => (await isReady('m2')) && (await isReady('m3')), 90_000)
+  }
+  await startOthers()
+  const conf = join(dirname(cluster.conf), 'grown.toml')
+  await writeFile(conf, (await readFile(cluster.conf, 'utf8')).replace('[router]', `${others.join('')}[router]`))
+  const first = startMaster('m1', conf)
+  await until('the first master has ended', () => !first.isRunning, 60_000)
+  expect(first.output).toContain("is another cluster than this master's")
+
+  await Promise.all(started.splice(0).map((process) => process.end()))
+  for (const name of ['m2', 'm3']) await rm(join(cluster.directory, name, 'data'), {recursive: true})
+  startMaster('m1', conf)
+  await until('the first master serves', () => isReady('m1'), 60_000)
+  await startOthers()
+  const listed = await runCli(['db', 'list', '-q', '--conf', await confWith('m3', others)])
+  expect(listed.stdout).toContain('kept')
 })
 
 async function isReady(label: string): Promise<boolean> {
