@@ -1,5 +1,8 @@
 import type {DbId, NodeId, PartitionId, SpaceId} from './ids.js'
 
+/** The error message of a change that an operator has cancelled. */
+export const cancelledOnRequest = 'cancelled on request'
+
 /** The operation that caused a change. */
 export type ChangeReason =
   | 'change_member'

@@ -256,6 +256,13 @@ describe('the next step of a change that is cancelled and', () => {
       'remove: remove 3',
     ],
     ['is complete: it is done', {voters: [1, 2, 4], change: {...move(3, 4), ...cancelling}}, 'done'],
+    ['only removes, and has not: it ends', {voters: three, change: {remove: nodeId(3), ...cancelling}}, 'cancelled'],
+    ['only removes, and has: it is done', {voters: [1, 2], change: {remove: nodeId(3), ...cancelling}}, 'done'],
+    [
+      'was to balance: it is cancelled when the new node is down',
+      {voters: three, dead: [4], change: {...move(3, 4), reason: 'auto_balance'}},
+      'cancel: node 4 is down',
+    ],
     [
       'was automatic: it is cancelled when the failed server is back',
       {voters: three, change: {...move(3, 4), ...auto}},

@@ -9,7 +9,7 @@
 import type {AutoBalance} from '../../config/config.js'
 import type {BackupTask} from '../../entity/backup.js'
 import type {NodeId} from '../../entity/ids.js'
-import {isUnderWay} from '../../entity/replica-change.js'
+import {cancelledOnRequest, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {ServerStats} from '../../entity/report.js'
 import type {LastTransfer, Notice} from '../../entity/routine.js'
 import {putRecord} from '../../meta/repository.js'
@@ -155,9 +155,9 @@ export class Balancer {
       if (kind === 'backupTask' && isRecent(value as BackupTask, clock.wallMs()))
         return 'a backup or restore is running'
     }
-    const ordered = [...view.replicaChanges.values()].filter(
-      (change) => !isUnderWay(change) && (change.state !== 'done' || !change.reason.startsWith('auto_')),
-    )
+    const isAutomatic = ({reason, state, error}: ReplicaChange) =>
+      reason.startsWith('auto_') && (state === 'done' || (state === 'cancelled' && error?.msg !== cancelledOnRequest))
+    const ordered = [...view.replicaChanges.values()].filter((change) => !isUnderWay(change) && !isAutomatic(change))
     const transferMs = (records.get(keys.lastTransfer) as LastTransfer | undefined)?.atMs ?? Number.NEGATIVE_INFINITY
     const isHeld = (sinceMs: number) => clock.wallMs() - sinceMs < operatorHoldMs
     const recent = ordered.filter(({ended = Number.NEGATIVE_INFINITY}) => isHeld(ended * 1_000))

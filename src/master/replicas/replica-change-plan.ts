@@ -56,7 +56,8 @@ export function nextStep(change: ReplicaChange, observed: ObservedGroup): NextSt
   const {membership} = leader
   if (isJoint(membership)) return wait('promote', 'the change of the raft members to complete')
   const isVoter = (node: NodeId | undefined) => node !== undefined && membership.voters.includes(node)
-  const isCancelled = change.state === 'cancelling' && !isVoter(change.add)
+  const canTurnBack = change.add === undefined ? isVoter(change.remove) : !isVoter(change.add)
+  const isCancelled = change.state === 'cancelling' && canTurnBack
   const why = isCancelled ? null : reasonToCancel(change, observed, isVoter(change.add))
   if (why !== null) return {step: 'cancel', why}
   const add = isCancelled ? undefined : change.add
@@ -83,7 +84,10 @@ function reasonToCancel(
   {isAlive, isLost}: ObservedGroup,
   isPromoted: boolean,
 ): string | null {
-  if (reason !== 'auto_recover' || state !== 'running' || isPromoted) return null
+  if (state !== 'running' || isPromoted) return null
+  // While it waits, its partition could not be recovered.
+  if (reason === 'auto_balance' && add !== undefined && !isAlive(add)) return `node ${add} is down`
+  if (reason !== 'auto_recover') return null
   if (remove !== undefined && isAlive(remove)) return `node ${remove} is up again`
   return add !== undefined && isLost(add) ? `node ${add} has failed, too` : null
 }

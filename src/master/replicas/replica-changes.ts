@@ -5,7 +5,7 @@
  */
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
-import {type ChangeReason, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
+import {type ChangeReason, cancelledOnRequest, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {identityOf, type Space} from '../../entity/space.js'
 import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {type ErrorName, errorCodes, errorNameOf} from '../../errors/codes.js'
@@ -113,7 +113,7 @@ export class ReplicaChanges {
       const stored = await repository.replicaChange(partition, call)
       if (stored === null || !isUnderWay(stored.value))
         throw refused(`no replica change of partition:[${partition}] is running`)
-      const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
+      const error = {code: errorCodes.CANCELED.code, msg: cancelledOnRequest}
       const change: ReplicaChange = {...stored.value, state: 'cancelling', error}
       return replacing(stored, change)
     })

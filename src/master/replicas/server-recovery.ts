@@ -6,14 +6,17 @@
  * Servers are identified by their ids. An address identifies a server only if no other server has it, because a
  * replacement on the same machine is another server.
  */
+
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
+import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {isUnderWay} from '../../entity/replica-change.js'
 import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {absent, unchanged} from '../../meta/repository.js'
 import {type Call, type Dependencies, whenServersSeen} from '../dependencies.js'
+import {requireSettled} from '../repartition/partition-changes.js'
 import type {FailServers} from '../servers/fail-servers.js'
 import {type AntiAffinity, eligibilityOf, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
 import type {ReplicaChanges} from './replica-changes.js'
@@ -92,7 +95,9 @@ export class ServerRecovery {
   async plan(call: Call): Promise<void> {
     const {view} = this.dependencies
     for (const node of view.failServers.keys()) {
-      const holds = [...view.spaces.values()].some((space) => listed(space, node).length > 0)
+      const holds = [...view.spaces.values()].some(
+        (space) => listed({partitions: everyPartition(space)}, node).length > 0,
+      )
       if (!holds) await this.#forgetFailed(node, call)
       else if (this.settings.isAutomatic && this.isLost(node)) await this.#recoverAutomatically(node, call)
     }
@@ -157,6 +162,11 @@ export class ServerRecovery {
 
   async #held(node: NodeId, call: Call): Promise<{space: Space; partition: Partition}[]> {
     const {items} = await this.dependencies.repository.spaces(call)
+    // The node would get the documents of new partitions after its replicas were removed.
+    for (const {value: space} of items) {
+      const {partitions = []} = partitionChangeUnderWay(space) ?? {}
+      if (listed({partitions}, node).length > 0) requireSettled(space)
+    }
     return items.flatMap(({value: space}) => listed(space, node).map((partition) => ({space, partition})))
   }
 
@@ -187,7 +197,7 @@ export class ServerRecovery {
   }
 }
 
-function listed({partitions}: Space, node: NodeId) {
+function listed({partitions}: Pick<Space, 'partitions'>, node: NodeId) {
   return partitions.filter(({replicas = []}) => replicas.includes(node))
 }
 
