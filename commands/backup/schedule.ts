@@ -57,6 +57,10 @@ No keys are stored: for S3, each master and partition server uses its own creden
       log_seconds: noLog ? 0 : seconds(logEvery),
     }
     const settings = {...times, bytes_per_second: rate}
-    return this.ask(await scheduleRequest(await this.session.reading(), {db, space}, storage, settings))
+    // Whoever names only masters or a router may not reach etcd.
+    const {conf, etcd, masters, routers} = this.session.target
+    const hasEtcd = (conf ?? etcd) !== null || (masters ?? routers) === null
+    const meta = hasEtcd ? await this.session.reading() : null
+    return this.ask(await scheduleRequest(meta, {db, space}, storage, settings))
   }
 }

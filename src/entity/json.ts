@@ -9,21 +9,28 @@ import {parse, stringify} from 'lossless-json'
 /** Matches where an integer of 16 digits or more may be. A false match makes parsing slower, but not wrong. */
 const longInteger = /(?:^|[:,[\s-])\d{16,}(?![\d.eE])/
 
-/** Matches a string, so that its content is skipped, or captures such an integer where it is a whole value. */
-const longValues = /"[^"\\]*(?:\\.[^"\\]*)*"?|(?<=^|[:,[\s])(-?[1-9]\d{15,})(?=\s*(?:[,\]}]|$))/g
+/** Matches such an integer where it is a whole value, and what looks like that inside a string. */
+const longValues = /(^|[:,[\s])(-?[1-9]\d{15,})(?=\s*(?:[,\]}]|$))/g
+/** Slower: it matches every string, so that its content is skipped. */
+const stringsOrLongValues = /"[^"\\]*(?:\\.[^"\\]*)*"?|(?<=^|[:,[\s])(-?[1-9]\d{15,})(?=\s*(?:[,\]}]|$))/g
 const mark = '\\u0000'
 
 /** Throws SyntaxError. */
 export function parseJson(text: string): unknown {
   if (!longInteger.test(text)) return JSON.parse(text)
-  return parsedWithMarks(text) ?? parse(text, undefined, {parseNumber, onDuplicateKey: ({newValue}) => newValue})
+  const value = parsedWithMarks(text, markedEverywhere) ?? parsedWithMarks(text, markedOutsideStrings)
+  return value ?? parse(text, undefined, {parseNumber, onDuplicateKey: ({newValue}) => newValue})
 }
 
+/** A match inside a string makes the text invalid: the quote ends the string, and the backslash of the mark is not allowed behind it. */
+const markedEverywhere = (text: string) => text.replace(longValues, `$1"${mark}$2"`)
+const markedOutsideStrings = (text: string) =>
+  text.replace(stringsOrLongValues, (match, digits) => (digits ? `"${mark}${digits}"` : match))
+
 /** Passes the long integers through the built-in parser as strings that begin with a mark. Returns null if that fails. */
-function parsedWithMarks(text: string): unknown {
-  if (text.includes(mark)) return null
+function parsedWithMarks(text: string, marked: (text: string) => string): unknown {
   try {
-    return unmarked(JSON.parse(text.replace(longValues, (match, digits) => (digits ? `"${mark}${digits}"` : match))))
+    return text.includes(mark) ? null : unmarked(JSON.parse(marked(text)))
   } catch {
     return null
   }

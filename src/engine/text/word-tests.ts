@@ -14,7 +14,10 @@ export function neededWords({operator, value, analyser: name}: WordCondition): r
   if (operator === 'HAS ANY WORD' || words.length === 0) return [words]
   const phrase = operator === 'HAS PHRASE' ? analyser.sequence(value).join('') : ''
   const outer = words.filter((word) => phrase.startsWith(word) || phrase.endsWith(word))
-  const certain = words.filter((word) => !(outer.includes(word) && dependsOnContext.test(word)))
+  // A word that the phrase cuts off may fall into single characters.
+  const mayDiffer = (word: string) =>
+    phrase !== '' && dependsOnContext.test(word) && (word.length === 1 || outer.includes(word))
+  const certain = words.filter((word) => !mayDiffer(word))
   return [...certain.map((word) => [word]), ...(certain.length < words.length ? [outer] : [])]
 }
 

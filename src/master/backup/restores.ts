@@ -15,7 +15,7 @@ import {nameFault} from '../../entity/names.js'
 import type {Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
 import type {Env} from '../../env/env.js'
-import {CodedError, paramError, refused} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused, tolerating} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, findDb, spaceOrNull} from '../dependencies.js'
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
@@ -95,7 +95,9 @@ export class Restores {
     const found = await backupNames(store, {...source, space: null})
     const spaces = new Set<string>()
     for (const name of found.filter(({version}) => request.version === undefined || version === request.version)) {
-      if (!spaces.has(name.space) && (await readListedBackup(store, name)) !== null) spaces.add(name.space)
+      // Whether a damaged record matters shows when its space is restored.
+      const isListed = () => readListedBackup(store, name).then(Boolean, tolerating('DATA_CORRUPT', true))
+      if (!spaces.has(name.space) && (await isListed())) spaces.add(name.space)
     }
     for (const space of spaces) {
       if ((await spaceOrNull(this.dependencies, db, space, call)) !== null)

@@ -124,7 +124,7 @@ test.each([
 })
 
 test('numbers in a list of texts keep their digits, and eight digits that are a day are that day', () => {
-  expect(readerOf('stringArray')('[3.10, 3.9]')).toBe('["3.10","3.9"]')
+  expect(readerOf('stringArray')('[3.10, "a\\/b", 3.9]')).toBe('["3.10","a/b","3.9"]')
   expect([20240401, 20241401].map(readerOf('date'))).toEqual(['"2024-04-01T00:00:00Z"', '20241401'])
 })
 

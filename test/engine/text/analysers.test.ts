@@ -55,6 +55,7 @@ test.each<[string, string, boolean]>([
   ['猫が好きです', '猫が好き', true],
   ['東京に行きました', '東京に行き', true],
   ['中华人民共和国成立了', '人民共和国', true],
+  ['中华人民共和国成立于一九四九年', '成立于一九', true],
   ['我是中国人民的儿子', '中国人', true],
   ['ERR 42 and ERR-421', 'ERR-42', false],
   ['an example, com', 'example.com', false],

@@ -28,31 +28,31 @@ export interface ScheduleRow {
   readonly error: string | null
 }
 
-/** Without a storage, the request removes the schedule. It is destructive if backups will expire sooner than they do now. */
+/**
+ * Without a storage, the request removes the schedule. It is destructive if backups will expire sooner than they do now, which only
+ * `meta` can tell.
+ */
 export async function scheduleRequest(
-  meta: MetaReading,
+  meta: MetaReading | null,
   {db, space}: {readonly db: string; readonly space: string | null},
   storage: NamedStorage | null,
   settings: {readonly keep_seconds: number | undefined},
 ): Promise<MasterRequest> {
   const [name, path] = space === null ? [db, dbPath(db)] : [`${db}/${space}`, spacePath(db, space)]
-  const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs: ['scheduleBackups'] as const}
-  if (storage === null) return {...common, step: `end the scheduled backups of ${name}`, method: 'DELETE'}
-  const body = {...settings, ...storage.body}
-  const scheduleOf = (spaceName: string) => meta.get(meta.keys.backupSchedule(db, spaceName))
-  const present = (await scheduleOf(space ?? everySpace)) ?? (await scheduleOf(everySpace))
-  const keptNow = present === null ? 0 : decodeRecord<BackupSchedule>(present.value).keep_seconds
-  const kept = settings.keep_seconds ?? keepSecondsDefault
-  const expiry = kept < keptNow ? `, and keep them for ${spanText(kept)} instead of ${spanText(keptNow)}` : ''
-  return {
-    ...common,
-    isDestructive: kept < keptNow,
-    step: `schedule backups of ${name}${expiry}`,
-    method: 'PUT',
-    body,
-    after: settings,
-    destination: storage.address,
+  const keptBy = async (spaceName: string) => {
+    const found = await meta?.get(meta.keys.backupSchedule(db, spaceName))
+    return found ? decodeRecord<BackupSchedule>(found.value).keep_seconds : null
   }
+  const ofDb = await keptBy(everySpace)
+  const now = (await keptBy(space ?? everySpace)) ?? ofDb ?? 0
+  // The schedule of the db takes over from one that is removed.
+  const next = storage === null ? (ofDb ?? now) : (settings.keep_seconds ?? keepSecondsDefault)
+  const expiry = next < now ? `, and keep them for ${spanText(next)} instead of ${spanText(now)}` : ''
+  const needs = ['scheduleBackups'] as const
+  const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs, isDestructive: next < now}
+  if (storage === null) return {...common, step: `end the scheduled backups of ${name}${expiry}`, method: 'DELETE'}
+  const [step, body] = [`schedule backups of ${name}${expiry}`, {...settings, ...storage.body}]
+  return {...common, step, method: 'PUT', body, after: settings, destination: storage.address}
 }
 
 /** A row for each schedule, and for each space that the schedule of its db covers. */

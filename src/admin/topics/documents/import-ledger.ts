@@ -195,9 +195,8 @@ export async function startingState(
 }
 
 async function mappingOf(disk: Disk, {reading, map, skip, vectors, decimal, dates, usesRowNumbers}: ImportOptions) {
-  const {sheet, names, delimiter} = reading
   const file = vectors && [vectors.field, await contentOf(disk, vectors.path)]
-  const decisive = [sheet, names, delimiter, [...map].sort(), skip.toSorted(), file, decimal, dates, usesRowNumbers]
+  const decisive = [reading, [...map].sort(), skip.toSorted(), file, decimal, dates, usesRowNumbers]
   return createHash('sha256').update(JSON.stringify(decisive)).digest('hex').slice(0, 16)
 }
 

@@ -52,13 +52,12 @@ export function writtenList(text: string): readonly unknown[] | null {
   }
   // Round brackets and braces are also around ordinary words.
   if (!/^\s*(?:\[|array\(\[|[({]\s*['"])/.test(text)) return null
-  const json = jsonOrNull(text)
-  // JSON would turn 3.10 into 3.1.
-  const isExact = json !== null && !(Array.isArray(json) && json.some((item) => typeof item === 'number'))
-  const value = isExact
-    ? json
-    : (printedValue(text, (word) => (/^(?:None|NULL|null)$/.test(word) ? null : word)) ?? json)
-  return Array.isArray(value) ? value : null
+  const printed = () => printedValue(text, (word) => (/^(?:None|NULL)$/.test(word) ? null : word))
+  const value = jsonOrNull(text) ?? printed()
+  if (!Array.isArray(value)) return null
+  // JSON turns 3.10 into 3.1.
+  const written = value.some((item) => typeof item === 'number') ? printed() : null
+  return Array.isArray(written) ? value.map((item, at) => (typeof item === 'number' ? written[at] : item)) : value
 }
 
 /** An object or a list, with numbers and truth values where they have no quotes. Null if the text is neither. */
