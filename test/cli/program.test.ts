@@ -195,7 +195,6 @@ describe('the program', () => {
 
 test.each([
   [['context', 'edit', '--dry-run'], 'context edit has no dry run'],
-  [['debug', 'bundle', '--dry-run'], 'debug bundle has no dry run'],
   [['meta', 'diff', '@1', '--format', 'patch', '--filter', 'true'], 'takes no --filter'],
 ])('%j is refused, because the flag would be ignored', async (words, message) => {
   const {code, stderr} = await runCli(words)

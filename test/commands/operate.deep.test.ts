@@ -2,6 +2,7 @@
  * The commands for operators on a live cluster: all servers healthy, one frozen, one killed, and an unreachable
  * metadata store.
  */
+import {existsSync} from 'node:fs'
 import {readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
@@ -130,6 +131,7 @@ describe('the commands for parts of a cluster', () => {
 
   test('limit a bundle to some nodes and to a size', async () => {
     const file = join(cluster.directory, 'some')
+    expect([(await run('debug', 'bundle', file, '--dry-run')).code, existsSync(file)]).toEqual([0, false])
     const some = await json('debug', 'bundle', file, '--nodes', '1,2', '--size-limit', '20MB', '--no-logs')
     expect(some.body.data).toMatchObject([{nodesAsked: 2, nodesHeard: 2}])
     expect((await run('debug', 'bundle', file, '--size-limit', '1KB')).code).toBe(6)

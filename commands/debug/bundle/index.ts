@@ -4,6 +4,7 @@ import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {list} from '../../../src/cli/flags/global-flags.js'
 import {redactFlag, redactionOf} from '../../../src/cli/flags/redact-flag.js'
 import {byteSize, duration, wordIds} from '../../../src/cli/flags/value-flags.js'
+import {notify} from '../../../src/cli/output/output.js'
 import {shownRows} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
@@ -35,7 +36,6 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
   static override args = {file: string({description: 'file to write; default: a name with the current time'})}
 
   async run() {
-    this.refuseDryRun()
     const {nodes, 'exclude-nodes': excluded = [], 'size-limit': sizeMax = null, since} = this.flags
     const [only, without] = [nodes === undefined ? null : new Set(wordIds(nodes)), new Set(wordIds(excluded))]
     const isAsked = (node: number) => (only?.has(node) ?? true) && !without.has(node)
@@ -46,6 +46,7 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
       logsForMs: this.flags['no-logs'] ? null : (since ?? (hasServerLogs(this.session) ? logsForMsDefault : null)),
       redaction: redactionOf(this.flags.redact),
     })
+    if (this.globals['dry-run']) notify(this.words.planned)
     return shownRows([row], bundleView)
   }
 }

@@ -56,7 +56,7 @@ export async function writeBundle(
       'nothing was written; raise --size-limit, include fewer servers with --nodes, or shorter logs with --since',
     )
   }
-  await writePrivately(file, text)
+  if (!session.options.isDryRun) await writePrivately(file, text)
   const answers = [...nodes.values()].filter((answer) => answer.answered || answer.noAnswer.reason !== 'notAsked')
   return {
     file,
