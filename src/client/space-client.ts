@@ -159,11 +159,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   async update(options: DocumentDeletion<Fields> & {readonly set: Partial<Fields>}, ...more: never[]): Promise<void> {
     requireArguments('update', more)
     requireOptions('update', options as FilterOptions<Fields> & {set: object}, ['set', ...filterKeys])
-    const body = {
-      ...this.#names,
-      filters: filterIn(options),
-      set: options.set,
-    }
+    const body = {...this.#names, filters: filterIn(options), set: options.set}
     for (;;) {
       const {total, more: isLeft} = await this.#whole<{total: number; more?: boolean}>('update', body)
       if (isLeft !== true) return

@@ -49,7 +49,7 @@ function fullYear(digits: string): number {
   return year >= 69 ? 1900 + year : 2000 + year
 }
 
-/** The offset east of Greenwich; null if there can be none such. The abbreviation of a zone is ambiguous and counts as UTC, as in Go. */
+/** The offset east of Greenwich; null if it is out of range. The abbreviation of a zone is ambiguous and counts as UTC, as in Go. */
 function zoneMinutes(zone: string): number | null {
   const match = /^([+-])(\d{2}):?(\d{2})$/.exec(zone)
   if (match === null) return 0

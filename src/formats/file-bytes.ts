@@ -35,8 +35,9 @@ export async function openBytes(
     const packed = await withHead(raw)
     const isPacked = packed.head[0] === 0x1f && packed.head[1] === 0x8b
     const {head, chunks} = isPacked ? await withHead(unpacked(packed.chunks, path)) : packed
+    const hex = head.toString('hex', 0, 10)
     for (const [start, what, hint] of foreign) {
-      if (start.test(head.toString('hex', 0, 10))) throw new CodedError('USAGE', sentence`${path} is ${what}`, {hint})
+      if (start.test(hex)) throw new CodedError('USAGE', sentence`${path} is ${what}`, {hint})
     }
     return {path, head, isPacked, chunks, bytes, close}
   } catch (thrown) {

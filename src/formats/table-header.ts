@@ -34,8 +34,8 @@ export function tableHeader(
     0,
     rows.findIndex((row) => row.length > (used.at(-1) ?? 0) && isHeader(row)),
   )
-  // The rows below it may end with a delimiter.
   const header = (rows[at] ?? []).map((cell) => cell.trim())
+  // Data rows that end with a delimiter have more cells than the header.
   if (header.length > (used.at(-1) ?? 0)) while (header.length < width) header.push('')
   if (header.length > 1 && header.every((cell) => number.test(cell)) && header.some((cell) => /\D/.test(cell))) {
     return {rowsAbove: at, columns: header.map((_, column) => String(column))}

@@ -50,7 +50,7 @@ export async function searchGroups(
   const depth = Math.min(textHitsMax, Math.max(depthMin, 2 * limit * size))
   const where = (isFull: boolean) =>
     [...groups].flatMap(([value, {length}]) => ((length === size) === isFull ? [value] : []))
-  // A JSON path may hold objects or empty arrays. Leaving them out reads all values of the field, so it waits until they fill a result.
+  // A JSON path may hold objects or empty arrays. Excluding them scans the field's values, so it is done only if they fill a result.
   let needsScalar = false
   for (let isWorthMore = true; isWorthMore && where(true).length < limit; ) {
     const open = groups.size < limit ? noneOf(place, where(true)) : oneOf(place, where(false))

@@ -240,7 +240,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const parameters = {args: ownArgs, flags: {...globalFlags, ...ownFlags}, strict}
     const {flags, args, words, typed} = await parse(this.argv, parameters, this.id)
     this.flags = flags as typeof this.flags
-    // A command's own `--at` or `--key` names no revision and no private key.
+    // A command's own `--at` or `--key` must not be read as the global flag of that name.
     const shadowed = ['at', 'key'].filter((name) => name in ownFlags).map((name) => [name, undefined])
     this.globals = {...flags, ...Object.fromEntries(shadowed)} as typeof this.globals
     this.args = args as typeof this.args

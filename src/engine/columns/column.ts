@@ -285,6 +285,11 @@ class TextColumn extends NullableColumn {
   }
 }
 
+/** As `readingCost`, for the scalars at a path. JSON must be parsed for them. */
+export function scalarsCost(value: FieldValue, path: string | undefined): number {
+  return readingCost(value) * (path === undefined ? 1 : 16)
+}
+
 /** Returns about how many items of a simple loop take as long as reading the value. */
 export function readingCost(value: FieldValue): number {
   if (typeof value === 'string') return 16 + value.length / 8

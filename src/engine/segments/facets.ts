@@ -3,7 +3,7 @@ import {stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import {paramError} from '../../errors/coded-error.js'
 import {hasRow, type RowSet} from '../bitmap.js'
-import {type AddCount, readingCost} from '../columns/column.js'
+import {type AddCount, scalarsCost} from '../columns/column.js'
 import type {Facet, FacetQuery} from '../engine.js'
 import {compareScalars, type Scalar, scalarsOf} from '../filter/json-terms.js'
 import {itemsPerStep, type Steps} from '../runtime/steps.js'
@@ -62,7 +62,7 @@ function* addValues(view: PartView, accepted: RowSet | null, {field, path, limit
   for (const row of acceptedIn(view, accepted?.bitmap ?? null)) {
     const value = part.value(field, row)
     for (const scalar of scalarsOf(value, path)) add(scalar, 1)
-    items += readingCost(value) * (path === undefined ? 1 : 16)
+    items += scalarsCost(value, path)
     if (items < itemsPerStep) continue
     items = 0
     yield

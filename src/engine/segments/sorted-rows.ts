@@ -3,7 +3,7 @@
  * texts with very many different values, all accepted rows are read.
  */
 import {type Bitmap, fullBitmap, hasRow, nextRow, type RowSet, removeRow} from '../bitmap.js'
-import {type ListedScalars, readingCost} from '../columns/column.js'
+import {type ListedScalars, scalarsCost} from '../columns/column.js'
 import type {SortedQuery} from '../engine.js'
 import {itemsPerStep, type Steps} from '../runtime/steps.js'
 import {compareByKey, comparePositions, type SortKey, type SortPosition, sortValue} from '../sort-keys.js'
@@ -14,7 +14,7 @@ type SortedRow = PlacedRow & SortPosition
 
 /** Reading a value takes about as long as passing over this many rows in an index. */
 const readCost = 32
-/** In items of a simple loop, beside the cost of reading its values. */
+/** The cost of visiting a row without reading its values, in the unit of `itemsPerStep`. */
 const rowCost = 112
 
 /** Whether so few rows are accepted that reading them is faster than using an index. */
@@ -83,7 +83,7 @@ class RowSelection {
     let cost = 0
     const keyValue = (key: SortKey, row: number) => {
       const value = key.field === '_id' ? part.id(row) : part.value(key.field, row)
-      cost += readingCost(value) * (key.path === undefined ? 1 : 16)
+      cost += scalarsCost(value, key.path)
       return sortValue(value, key)
     }
     for (const row of rows) {

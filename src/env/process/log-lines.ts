@@ -67,6 +67,7 @@ export async function readLogPart(
       else if (matchesLogFilter(line, filter)) lines.push(line)
     }
   }
+  if (lines.length <= linesMax) return {lines, position: read, strange, cut: [...cut]}
   const oldest = new Set(lines.toSorted((a, b) => Date.parse(a.time) - Date.parse(b.time)).slice(0, -linesMax))
   for (const {file} of oldest) cut.add(file)
   return {lines: lines.filter((line) => !oldest.has(line)), position: read, strange, cut: [...cut]}

@@ -314,7 +314,7 @@ export class RunningTask {
     this.#written = this.#written.then(() => this.#change((task) => task)).catch(() => {})
   }
 
-  /** If the metadata cannot be written, that is repeated in the background: the claim would stay as long as this master's lease. */
+  /** A failed write is retried in the background, or the claim would block the space for as long as this master has its lease. */
   async #end(change: (task: BackupTask) => BackupTask): Promise<void> {
     await this.#written
     const write = () => this.#change(change, [{type: 'delete', key: this.claim}])

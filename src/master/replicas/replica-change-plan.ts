@@ -85,7 +85,7 @@ function reasonToCancel(
   isPromoted: boolean,
 ): string | null {
   if (state !== 'running' || isPromoted) return null
-  // While it waits, its partition could not be recovered.
+  // A move that waits for its target would block the recovery of its partition.
   if (reason === 'auto_balance' && add !== undefined && !isAlive(add)) return `node ${add} is down`
   if (reason !== 'auto_recover') return null
   if (remove !== undefined && isAlive(remove)) return `node ${remove} is up again`

@@ -33,7 +33,7 @@ export function replayShippedLog(
   return replayLog(host, directory, {appliedIndex: after, nextDocid: state.next_docid, space: state.space}, batches())
 }
 
-/** Replaces the engine's files in `directory`, which match `image`. With `id`, a repartitioning refuses the writes that it refused before. */
+/** Replaces the engine's files in `directory`, which match `image`. With `id`, writes that a repartitioning refused are refused again. */
 export async function replayLog(
   {env, openEngine}: ReplayHost,
   directory: string,

@@ -45,7 +45,7 @@ export async function quarantine(
   const taken = (await numbersOf(files)).at(-1) ?? 0
   const directory = join('aside', `${files.id}-${taken + 1}`)
   const lostThrough = parts.damage?.of(files.id)?.through ?? 0
-  // Data that cannot be read goes into quarantine too. A restore reads its log again.
+  // A read error must not stop the move. A restore replays the log even without this count.
   const tail = await logTail(files, parts.sharedLog.group(files.id), lostThrough).catch(() => null)
   await disk.makeDirectory(join(files.root, directory))
   await files.writeQuarantineNote({

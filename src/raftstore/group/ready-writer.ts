@@ -34,7 +34,7 @@ interface Write {
   readonly hardState: HardState | null
   /** Whether it replaces entries or the state. */
   readonly replaces: boolean
-  /** Settles when the log has finished every attempt at it. One may go on after a later batch was refused. */
+  /** Settles when all attempts to write it have ended. An attempt may still run after a later batch was refused. */
   attempts?: Promise<unknown>
 }
 
@@ -100,7 +100,7 @@ export class ReadyWriter {
     const {ready} = write
     const attempt = this.#attempt
     const isCurrent = () => attempt === this.#attempt && !this.#stopped
-    // After a refusal, one batch finds out whether there is room. The queue may be long by then.
+    // While the disk is full, only the first batch is retried, because the queue may be long.
     const isAlone = write.replaces || this.#isFull
     const written = isAlone ? this.#writeAlone(write, this.#tail, isCurrent) : this.#append(write)
     write.attempts =

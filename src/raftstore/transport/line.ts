@@ -22,7 +22,7 @@ import {encodePacket, type GroupMessage} from './wire-message.js'
 const queueMessagesMax = 50_000
 /** Limit on the messages of one packet; it is small enough that other frames can be sent between two packets. */
 const packetMessagesMax = 1_000
-/** A packet ends once its entries have so many bytes. The receiver would refuse a frame with those of all groups. */
+/** A packet ends once its entries have so many bytes, so that it stays below the receiver's frame limit. */
 const packetBytesMax = 4 * 1024 * 1024
 const backOffMs = {first: 20, max: 1_000}
 

@@ -63,7 +63,7 @@ export class Survey {
   readonly #doubtsOfMissing = new Set<number>()
   /** The size of everything that could not be read. */
   #unreadBytes = 0
-  /** What the scan of the last segment has not reached, although its footer gave the entries. */
+  /** The bytes after a damaged record in the previous segment, whose entries were taken from its footer. */
   #unscannedBytes = 0
   #lastSequence = 0
 
@@ -202,7 +202,7 @@ export class Survey {
     const unscanned = this.#unscannedBytes
     this.#unscannedBytes = 0
     if (salt === null || opening?.kind !== RecordKind.opening) {
-      // Only this opening could have told which votes and cuts those bytes had.
+      // Without this opening record, votes and truncations in those bytes are lost.
       if (unscanned > 0) this.#unreadable(unscanned)
       // A crash during its creation leaves the last segment like this, before it holds any record.
       if (isLast && isNext && bytes.length <= segmentHeaderBytes + openingBytes(this.state.groups.size))
@@ -218,7 +218,7 @@ export class Survey {
     if (!isNext && opening?.kind === RecordKind.opening) this.#suspectMissing(decodeOpening(opening.payload))
     const entries = opening?.kind === RecordKind.opening && !isLast ? footerOf(bytes, salt) : null
     const {records, sealed, end} = scanRecords(bytes, segmentHeaderBytes, salt)
-    // A footer has no cuts and drops, so it only stands in for records that are damaged.
+    // A footer lists no truncations or dropped groups, so it is used only if a record is damaged.
     if (entries === null || opening === null || sealed) return this.#scan(bytes, segment, isLast)
     this.#unscannedBytes = bytes.length - end
     this.#apply(opening, segment)

@@ -39,17 +39,17 @@ export async function scheduleRequest(
   settings: {readonly keep_seconds: number | undefined},
 ): Promise<MasterRequest> {
   const [name, path] = space === null ? [db, dbPath(db)] : [`${db}/${space}`, spacePath(db, space)]
-  const keptBy = async (spaceName: string) => {
+  const retentionOf = async (spaceName: string) => {
     const found = await meta?.get(meta.keys.backupSchedule(db, spaceName))
     return found ? decodeRecord<BackupSchedule>(found.value).keep_seconds : null
   }
-  const ofDb = await keptBy(everySpace)
-  const now = (await keptBy(space ?? everySpace)) ?? ofDb ?? 0
+  const ofDb = await retentionOf(everySpace)
+  const before = (space === null ? null : await retentionOf(space)) ?? ofDb ?? 0
   // The schedule of the db takes over from one that is removed.
-  const next = storage === null ? (ofDb ?? now) : (settings.keep_seconds ?? keepSecondsDefault)
-  const expiry = next < now ? `, and keep them for ${spanText(next)} instead of ${spanText(now)}` : ''
+  const after = storage === null ? (ofDb ?? before) : (settings.keep_seconds ?? keepSecondsDefault)
+  const expiry = after < before ? `, and keep them for ${spanText(after)} instead of ${spanText(before)}` : ''
   const needs = ['scheduleBackups'] as const
-  const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs, isDestructive: next < now}
+  const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs, isDestructive: after < before}
   if (storage === null) return {...common, step: `end the scheduled backups of ${name}${expiry}`, method: 'DELETE'}
   const [step, body] = [`schedule backups of ${name}${expiry}`, {...settings, ...storage.body}]
   return {...common, step, method: 'PUT', body, after: settings, destination: storage.address}

@@ -126,7 +126,7 @@ export class ImportLedger {
     await this.save()
   }
 
-  /** Returns the new length of the file. From a folder that cannot be written, it moves beside the keys. */
+  /** Returns the new length of the file. If the input's folder is read-only, the file is created beside the keys. */
   #appendRefused(rows: readonly RefusedRow[]): Promise<number> {
     const append = () => this.#append(this.refusedPath, this.#state.refusedBytes, this.#linesOf(rows))
     return append().catch((thrown: NodeJS.ErrnoException) => {

@@ -15,6 +15,7 @@ import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {Candidates} from '../../diagnosis/placement/candidates.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
+import {withPlacement} from '../../plan/placements.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
@@ -236,6 +237,5 @@ function cancellationOf(before: KeyValue | null): {key: string; before: KeyValue
 function placedOn({value}: KeyValue, id: PartitionId, node: NodeId): Space | null {
   const space = decodeRecord<Space>(value)
   if (!space.partitions.some((partition) => partition.id === id)) return null
-  const partitions = space.partitions.map((each) => (each.id === id ? {...each, replicas: [node]} : each))
-  return {...space, partitions}
+  return withPlacement(space, id, [node])
 }

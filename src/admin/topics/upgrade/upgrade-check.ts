@@ -107,7 +107,7 @@ export function upgradeCheck(facts: UpgradeFacts): UpgradeCheck {
     ...findingsOf(vc129, snapshot),
     ...changedKeys(snapshot, processes),
   ].sort(bySeverity)
-  // A master or router of such a version may still run when every server has converted its data.
+  // A master or router of 0.3 or earlier may still run when every server has converted its data.
   const hasZvecVersion = nodes.some((node) => isNewer('0.4.0', node.version))
   return {
     word: wordOf(health, findings),
