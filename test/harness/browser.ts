@@ -8,6 +8,7 @@ import {createRequire} from 'node:module'
 import {delimiter, join} from 'node:path'
 import {type Browser, type BrowserContextOptions, chromium, type Page} from 'playwright-core'
 import {expect} from 'vitest'
+import {SeededRandom, testSeed} from './random.js'
 import {allowedMs} from './repeatable.js'
 
 const path = (process.env.PATH ?? '').split(delimiter).map((directory) => join(directory, 'chromium'))
@@ -28,6 +29,10 @@ export interface Visit {
 
 export async function visit(browser: Browser, url: string, options: BrowserContextOptions = {}): Promise<Visit> {
   const context = await browser.newContext({viewport: {width: 1280, height: 860}, locale: 'en-GB', ...options})
+  // The page chooses random documents.
+  await context.addInitScript(
+    `{const random = new (${SeededRandom})(${testSeed()}); Math.random = () => random.next()}`,
+  )
   const page = await context.newPage()
   const faults: string[] = []
   const {origin} = new URL(url)

@@ -153,7 +153,8 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     await page.getByText('1 document shown').waitFor()
     expect((await dropped).postDataJSON()).toMatchObject({cursor: expect.any(String)})
 
-    await page.getByRole('link', {name: 'Search'}).click()
+    // A document is not its own neighbour, so the search begins at one that the filter does not match.
+    await page.goto(`${url}#/data/db/late/search?id=60`)
     await page.getByRole('checkbox', {name: '9007199254740993'}).check()
     await expect.poll(() => page.locator('.hits li').count(), {timeout: 20_000}).toBe(3)
     expect(faults).toEqual([])
