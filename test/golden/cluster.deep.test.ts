@@ -53,7 +53,7 @@ if (isWriting) {
     const text = stringifyJson({commit, ...written}).replaceAll('{"_id":', '\n{"_id":')
     await writeFile(join(here, newest, 'acknowledged.json'), `${text}\n`)
     await rm(directory, {recursive: true, force: true})
-    await writeOneServer(join(here, 'format-2'))
+    await writeOneServer(join(here, 'format-2-last-terms'))
   })
 }
 

@@ -9,11 +9,11 @@ import {openEngine} from '../harness/engines.js'
 import {part, testEnv, testSpace, whole} from '../ps/fixtures.js'
 import {serverOn} from '../ps/one-server.js'
 
-/** It has two checkpoints, five entries after the newer one, a setting and an id. */
+/** It has several segments of the log, two checkpoints, five entries after the newer one, a setting and an id. */
 export async function writeOneServer(target: string): Promise<void> {
   const root = await mkdtemp(join(tmpdir(), 'golden-'))
   await takeIdentity(testEnv, root, 'golden', async () => 12)
-  const server = await serverOn(root, systemDisk, {openEngine})
+  const server = await serverOn(root, systemDisk, {openEngine, segmentBytes: 2_048})
   const partition = server.partition()
   for (let at = 0; at < 20; at++) {
     await partition.writes.upsert(encodeDocuments([whole(`d${at}`, at)]))

@@ -38,6 +38,7 @@ export interface OneServerOptions {
   readonly space?: Space
   readonly ps?: Partial<PartitionHost['config']['ps']>
   readonly oldEngine?: OldEngine
+  readonly segmentBytes?: number
   /** `resource_limit_rate`. */
   readonly rate?: number
   readonly rpc?: PsCaller
@@ -56,7 +57,7 @@ export async function serverOn(root: string, disk: Disk, options: OneServerOptio
   const env = {...testEnv, disk, random, clock: options.clock ?? testEnv.clock, log: options.events ?? testEnv.log}
   const {log, damage} = await openSharedLog(env, {
     directory: join(root, 'raft'),
-    segmentBytes: 64 * 1024,
+    segmentBytes: options.segmentBytes ?? 64 * 1024,
     partitions: async () => (await partitionsOnDisk(disk, [root])).map(partitionId),
   })
   const config = testConfig([root])

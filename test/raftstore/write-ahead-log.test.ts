@@ -460,7 +460,7 @@ describe('a restart', () => {
   })
 
   it.each([
-    {what: 'a byte in the last segment, with complete writes after it', file: -1, change: flip(300), offset: 248},
+    {what: 'a byte in the last segment, with complete writes after it', file: -1, change: flip(352), offset: 300},
     {what: 'the header of a sealed segment', file: 1, change: flip(9), offset: 0},
     {what: 'the header of the last segment', file: -1, change: flip(9), offset: 0},
     {what: 'the first record of a sealed segment', file: 1, change: flip(50), offset: 24},

@@ -56,9 +56,11 @@ export class GroupState {
     return index < this.#firstIndex ? null : (this.entries.at(index)?.term ?? null)
   }
 
-  summary(): GroupSummary {
+  /** The first one describes the log as if it were compacted to its end, and so gives the term of the last entry. */
+  summaries(): [end: GroupSummary, whole: GroupSummary] {
     const {id, firstIndex, lastIndex, hardState} = this
-    return {group: id, firstIndex, prefixTerm: this.#prefixTerm, lastIndex, hardState}
+    const whole = {group: id, firstIndex, prefixTerm: this.#prefixTerm, lastIndex, hardState}
+    return [{...whole, firstIndex: lastIndex + 1, prefixTerm: this.lastTerm}, whole]
   }
 
   append(index: number, position: EntryPosition): void {
@@ -91,10 +93,12 @@ export class GroupState {
   /**
    * Takes over the state from the opening record of a segment, because the records that led to that state may be gone.
    * If entries that it counts are missing here, they were in a segment that was removed: a later record cuts them off,
-   * by a prefix or by a suffix.
+   * by a prefix or by a suffix. The same holds for a last entry of another term: the one that replaced it is missing.
    */
   adopt({firstIndex, prefixTerm, lastIndex, hardState}: GroupSummary): void {
-    this.truncateSuffix(lastIndex + 1)
+    const last = this.entries.at(lastIndex)
+    const isReplaced = firstIndex > lastIndex && last !== null && last.term !== prefixTerm
+    this.truncateSuffix(isReplaced ? lastIndex : lastIndex + 1)
     if (this.entries.last < this.entries.first) this.entries.restart(lastIndex + 1)
     while (this.lastIndex < lastIndex) this.entries.push(missing)
     this.#firstIndex = firstIndex

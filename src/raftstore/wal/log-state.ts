@@ -60,7 +60,7 @@ export class LogState {
   }
 
   summaries(): GroupSummary[] {
-    return [...this.groups.values()].map((group) => group.summary())
+    return [...this.groups.values()].flatMap((group) => group.summaries())
   }
 
   /** A group that is missing in a segment's opening record was dropped before the segment was created. */

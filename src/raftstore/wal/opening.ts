@@ -3,7 +3,8 @@
  * unnecessary except for the entries in them, so any sealed segment without live entries can be removed, in any order.
  *
  * Payload: u32 group | f64 first index | f64 prefix term | f64 last index | f64 term | f64 vote | f64 commit, for each
- * group.
+ * summary. A group has two (`GroupState.summaries`), or one if an earlier version wrote the record. All versions apply
+ * them in order, so the last one counts.
  */
 import type {GroupSummary} from './group-state.js'
 import {RecordKind, recordHeaderBytes, type WalRecord} from './record.js'
@@ -12,13 +13,13 @@ const summaryBytes = 52
 
 /** Size of the opening record for this number of groups. */
 export function openingBytes(groups: number): number {
-  return recordHeaderBytes + groups * summaryBytes
+  return recordHeaderBytes + 2 * groups * summaryBytes
 }
 
-export function openingRecord(groups: readonly GroupSummary[]): WalRecord {
-  const payload = Buffer.allocUnsafe(groups.length * summaryBytes)
+export function openingRecord(summaries: readonly GroupSummary[]): WalRecord {
+  const payload = Buffer.allocUnsafe(summaries.length * summaryBytes)
   let at = 0
-  for (const {group, firstIndex, prefixTerm, lastIndex, hardState} of groups) {
+  for (const {group, firstIndex, prefixTerm, lastIndex, hardState} of summaries) {
     payload.writeUInt32LE(group, at)
     payload.writeDoubleLE(firstIndex, at + 4)
     payload.writeDoubleLE(prefixTerm, at + 12)
@@ -33,9 +34,9 @@ export function openingRecord(groups: readonly GroupSummary[]): WalRecord {
 
 export function decodeOpening(payload: Uint8Array): GroupSummary[] {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength)
-  const groups: GroupSummary[] = []
+  const summaries: GroupSummary[] = []
   for (let at = 0; at < bytes.length; at += summaryBytes) {
-    groups.push({
+    summaries.push({
       group: bytes.readUInt32LE(at),
       firstIndex: bytes.readDoubleLE(at + 4),
       prefixTerm: bytes.readDoubleLE(at + 12),
@@ -47,5 +48,5 @@ export function decodeOpening(payload: Uint8Array): GroupSummary[] {
       },
     })
   }
-  return groups
+  return summaries
 }

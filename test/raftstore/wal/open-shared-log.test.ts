@@ -205,6 +205,28 @@ describe('bytes that tell nothing', () => {
     await log.close()
   })
 
+  it.each([
+    {what: 'are found where a missing segment had only replaced entries', isNeeded: true},
+    {what: 'are not suspected where such a segment was removed because its entries were cut off', isNeeded: false},
+  ])('$what', async ({isNeeded}) => {
+    const disk = new SimDisk(new SeededRandom(1))
+    const {log} = await open(disk, 1_000)
+    const id = partitionId(1)
+    const entry = (index: number, term: number, bytes = 8) => ({index, term, payload: Buffer.alloc(bytes)})
+    await log.group(id).saveHardState({term: 1, vote: 1, commit: 1})
+    await log.group(id).append([entry(1, 1), entry(2, 1), entry(3, 1, 1_000)])
+    await log.group(id).saveHardState({term: 2, vote: 2, commit: 1})
+    await log.group(id).append([entry(2, 2), entry(3, 2, 1_000)])
+    await log.group(id).append([isNeeded ? entry(4, 2) : entry(2, 3)])
+    await log.close()
+    const segments = await segmentsOf(disk)
+    expect(segments).toHaveLength(isNeeded ? 3 : 2)
+    if (isNeeded) await disk.remove(segments[1] ?? '')
+    const opened = await open(disk)
+    expect(opened.damage.of(id)).toEqual(isNeeded ? expect.objectContaining({mayLackEntries: true}) : null)
+    await opened.log.close()
+  })
+
   it('in place of the whole log put every partition on disk in doubt', async () => {
     const disk = await written()
     const [path = ''] = await segmentsOf(disk)
