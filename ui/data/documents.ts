@@ -75,13 +75,13 @@ export async function randomDocument(space: SpaceInfo, signal?: AbortSignal): Pr
   const places = [String(Math.floor(Math.random() * (partition.max_docid + 1)) - 1), '-1']
   for (const place of places) {
     const body = {...spaceIn(space), partition_id: partition.pid, next: true, document_ids: [place]}
-    const {documents} = await ask<{documents: readonly (Doc & {readonly code?: number})[]}>('document/query', {
+    const {documents} = await ask<{documents: readonly (Doc & {readonly _docid?: string})[]}>('document/query', {
       body,
       signal,
     })
     const [found] = documents ?? []
-    // Behind the last document there is an element with a code.
-    if (found !== undefined && found.code === undefined) return found
+    // Behind the last document there is an element without a docid.
+    if (found?._docid !== undefined) return found
   }
   return null
 }
