@@ -151,7 +151,7 @@ const chinese = {
   'Edit the request': '编辑请求',
   'The command searches with the effort of the index, {effort}.': '此命令使用索引自身的搜索强度 {effort}。',
   'This space has no vector field.': '此空间没有向量字段。',
-  'The document {id} does not exist.': '文档 {id} 不存在。',
+  'The document "{id}" does not exist.': '文档 "{id}" 不存在。',
   'This space has no documents yet.': '此空间还没有文档。',
   'Vector field': '向量字段',
   'Effort ({name})': '搜索强度（{name}）',

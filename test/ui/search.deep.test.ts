@@ -239,9 +239,9 @@ describe.skipIf(!hasBrowser)('the search of the page', () => {
     await page.getByRole('button', {name: 'Measure'}).click()
     await page.getByRole('row', {name: /^512 .*100 %/}).waitFor()
     await expectAccessible(page)
-    await page.getByRole('searchbox').fill('none')
+    await page.getByRole('searchbox').fill('bar0 ')
     await page.keyboard.press('Enter')
-    await page.getByText('The document none does not exist.').waitFor()
+    await page.getByText('The document "bar0 " does not exist.').waitFor()
     expect(faults).toEqual([])
   })
 

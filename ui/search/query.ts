@@ -30,7 +30,7 @@ export async function canEmbed(space: SpaceInfo, signal: AbortSignal): Promise<b
 /** Null if there is nothing to look for. */
 export async function queryOf(space: SpaceInfo, question: Question, signal: AbortSignal): Promise<Query | null> {
   const {typed: text, id, side, field, hasMeaning} = question
-  const feature = vectorIn(text)
+  const feature = vectorIn(text, hasMeaning || textFieldsOf(space).length > 0)
   if (field !== undefined && feature !== null) return {text: '', textFields: [], near: {field, feature}}
   const textFields = text === '' ? [] : textFieldsOf(space)
   if (field !== undefined && id !== '') return {text: textFields.length > 0 ? text : '', textFields, near: {field, id}}
@@ -41,12 +41,12 @@ export async function queryOf(space: SpaceInfo, question: Question, signal: Abor
   return {text, textFields: side === 'meaning' ? [] : textFields, near: {field, feature: meaning.feature}}
 }
 
-/** Reads `[0.1, 0.2]`. Null for any other text. */
-export function vectorIn(text: string): readonly number[] | null {
+/** Reads `[0.1, 0.2]`. Null for any other text, and for one number, such as `[2024]`, where that can be a word. */
+export function vectorIn(text: string, takesText: boolean): readonly number[] | null {
   const numbers = /^\[(.*\d.*)\]$/s
     .exec(text)?.[1]
-    ?.trim()
-    .split(/[\s,]+/)
-    .map(Number)
+    ?.match(/[^\s,]+/g)
+    ?.map(Number)
+  if (takesText && numbers?.length === 1) return null
   return numbers?.every(Number.isFinite) ? numbers : null
 }

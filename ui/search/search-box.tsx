@@ -25,7 +25,7 @@ export function SearchBox({typed, takesText, hasMeaning, side, onRandom}: Props)
   const search = (now: string) => {
     clearTimeout(timer.current)
     const q = now.trim()
-    const isVector = vectorIn(q) !== null
+    const isVector = vectorIn(q, takesText) !== null
     const isId = !takesText && !isVector
     searched.current = isId ? '' : q
     if (isId) setText('')

@@ -154,7 +154,7 @@ function Explorer({space, sample, embeds}: Props) {
         {failure !== null ? (
           <Failure reason={failure} />
         ) : id !== '' && liked === undefined && !like.isLoading && like.failure === null ? (
-          <p role="alert">{t('The document {id} does not exist.', {id})}</p>
+          <p role="alert">{t('The document "{id}" does not exist.', {id})}</p>
         ) : search !== null ? (
           <Results {...{space, search, pictured}} onFound={setFound} />
         ) : (
