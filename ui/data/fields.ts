@@ -16,9 +16,9 @@ export function addressOf(space: SpaceInfo): string {
   return `${encodeURIComponent(space.db_name)}/${encodeURIComponent(nameOf(space))}`
 }
 
-/** Where the neighbours of a document are shown. */
-export function searchAddress(space: SpaceInfo, id: string): string {
-  return `#/data/${addressOf(space)}/search?id=${encodeURIComponent(id)}`
+/** Where the neighbours of a document are shown: in this vector field, or else in the usual one. */
+export function searchAddress(space: SpaceInfo, id: string, field: string | null = null): string {
+  return `#/data/${addressOf(space)}/search?${new URLSearchParams({id, ...(field !== null && {field})})}`
 }
 
 export function scalarFieldsOf({schema}: SpaceInfo): readonly string[] {

@@ -33,7 +33,13 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
         {fields.length > 1 && (
           <label>
             {t('Vector field')}{' '}
-            <select value={vectorField} onChange={({currentTarget: {value}}) => setVectorField(value)}>
+            <select
+              value={vectorField}
+              onChange={({currentTarget: {value}}) => {
+                setVectorField(value)
+                setPointed(null)
+              }}
+            >
               {fields.map(({name}) => (
                 <option key={name}>{name}</option>
               ))}
@@ -63,7 +69,13 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
       </p>
       {failure !== null && <Failure reason={failure} />}
       <div class="scatter">
-        <Scatter documents={documents} places={places} colouring={colouring} onPoint={setPointed} space={space} />
+        <Scatter
+          documents={documents}
+          places={places}
+          colouring={colouring}
+          onPoint={setPointed}
+          onChoose={({_id}) => location.assign(searchAddress(space, _id, vectorField))}
+        />
         {pointed !== null && (
           <div class={hasPictures ? 'pointed' : 'pointed wide'}>
             {hasPictures && <VectorPicture vector={pointed[vectorField] as number[]} id={pointed._id} />}
@@ -121,11 +133,11 @@ function useMap(space: SpaceInfo, field: string): Mapped {
 }
 
 interface ScatterProps {
-  readonly space: SpaceInfo
   readonly documents: readonly Doc[]
   readonly places: Places
   readonly colouring: Colouring
   readonly onPoint: (document: Doc | null) => void
+  readonly onChoose: (document: Doc) => void
 }
 
 const side = 720
@@ -133,7 +145,7 @@ const margin = 16
 /** How near the pointer has to be to a document, in units of the canvas. */
 const reach = 18
 
-function Scatter({space, documents, places, colouring, onPoint}: ScatterProps) {
+function Scatter({documents, places, colouring, onPoint, onChoose}: ScatterProps) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const points = useMemo(() => fitted(places), [places])
   useEffect(() => {
@@ -169,7 +181,7 @@ function Scatter({space, documents, places, colouring, onPoint}: ScatterProps) {
       onPointerMove={(event) => onPoint(nearest(event))}
       onClick={(event) => {
         const document = nearest(event)
-        if (document !== null) location.hash = searchAddress(space, document._id)
+        if (document !== null) onChoose(document)
       }}
     />
   )

@@ -50,9 +50,10 @@ function Explorer({space, sample, embeds}: Props) {
   const [typed, id] = [parameters.get('q')?.trim() ?? '', parameters.get('id') ?? '']
   const side = sides.find((each) => each === parameters.get('by')) ?? 'both'
   const fields = vectorFieldsOf(space)
-  const [field, setField] = useState(fields.find(({model}) => model !== null) ?? fields[0])
+  const named = parameters.get('field')
+  const field = fields.find(({name}) => name === named) ?? fields.find(({model}) => model !== null) ?? fields[0]
   const [limit, setLimit] = useState(12)
-  const [chosenEffort, setEffort] = useState<number | null>(null)
+  const [efforts, setEfforts] = useState<ReadonlyMap<string, number>>(new Map())
   const [filter, setFilter] = useState(noFilter)
   const [picks, setPicks] = useState<Picks>(new Map())
   const [found, setFound] = useState<Search | null>(null)
@@ -66,12 +67,13 @@ function Explorer({space, sample, embeds}: Props) {
   const query = useLoaded(JSON.stringify(question), (signal) => queryOf(space, question, signal))
   const like = useLoaded(id, async (signal) => (id === '' ? [] : readDocuments(space, [id], signal)))
   const [liked] = like.value ?? []
-  const effort = chosenEffort ?? field?.effort?.usual ?? 1
+  const searched = query.value?.near?.field
+  const effort = (searched && efforts.get(searched.name)) ?? searched?.effort?.usual ?? 1
   const filterFields = filterFieldsOf(space, sample)
   const typedFilter = filterOf(filter, filterFields)
   const filters = allOf([typedFilter, ...pickedConditions(picks, filterFields)])
   const search = query.value === null ? null : {...query.value, filters, limit, effort}
-  const random = useRandomDocument(space, !takesText && field?.model === null && typed === '' && id === '')
+  const random = useRandomDocument(space, named, !takesText && field?.model === null && typed === '' && id === '')
   useEffect(() => void scrollTo(0, 0), [id])
   const failure = query.failure ?? random.failure
 
@@ -105,7 +107,7 @@ function Explorer({space, sample, embeds}: Props) {
         {fields.length > 1 && (
           <label>
             {t('Vector field')}
-            <select value={field?.name} onChange={({currentTarget}) => setField(fields[currentTarget.selectedIndex])}>
+            <select value={field?.name} onChange={({currentTarget: {value}}) => setParameters({field: value})}>
               {fields.map(({name}) => (
                 <option key={name}>{name}</option>
               ))}
@@ -122,9 +124,9 @@ function Explorer({space, sample, embeds}: Props) {
             onInput={({currentTarget: {value}}) => setLimit(Number(value))}
           />
         </label>
-        {search?.near?.field.effort != null && (
+        {searched?.effort != null && (
           <label>
-            {t('Effort ({name})', {name: search.near.field.effort.parameter})} <b>{effort}</b>
+            {t('Effort ({name})', {name: searched.effort.parameter})} <b>{effort}</b>
             <input
               type="range"
               min="0"
@@ -132,7 +134,9 @@ function Explorer({space, sample, embeds}: Props) {
               step="0.25"
               value={Math.log2(effort)}
               aria-valuetext={String(effort)}
-              onInput={({currentTarget: {value}}) => setEffort(Math.round(2 ** Number(value)))}
+              onInput={({currentTarget: {value}}) =>
+                setEfforts(new Map(efforts).set(searched.name, Math.round(2 ** Number(value))))
+              }
             />
           </label>
         )}
@@ -160,18 +164,24 @@ function Explorer({space, sample, embeds}: Props) {
         ) : (
           !query.isLoading && !random.isLoading && <FirstDocuments {...{space, filters, limit}} />
         )}
-        {search?.near?.field.effort != null && <EffortCurve {...{space, filters, limit}} field={search.near.field} />}
+        {searched?.effort != null && (
+          <EffortCurve
+            key={JSON.stringify([searched.name, filters, limit])}
+            {...{space, filters, limit}}
+            field={searched}
+          />
+        )}
       </div>
     </div>
   )
 }
 
 /** Goes to the neighbours of a random document when asked to, and by itself where there is nothing else to show. */
-function useRandomDocument(space: SpaceInfo, isNeeded: boolean) {
+function useRandomDocument(space: SpaceInfo, field: string | null, isNeeded: boolean) {
   const [asked, setAsked] = useState(0)
   const go = async (how: 'assign' | 'replace', signal: AbortSignal) => {
     const found = await randomDocument(space, signal)
-    if (found !== null && !signal.aborted) location[how](searchAddress(space, found._id))
+    if (found !== null && !signal.aborted) location[how](searchAddress(space, found._id, field))
   }
   const first = useLoaded(`${isNeeded}`, async (signal) => isNeeded && go('replace', signal))
   const another = useLoaded(`${asked}`, async (signal) => asked > 0 && go('assign', signal))
