@@ -2,7 +2,7 @@
 import {useEffect, useRef, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {quoted} from '../code.js'
-import {Command, Failure, Table} from '../parts.js'
+import {Command, Failure, Table, useLoaded} from '../parts.js'
 import {number, t} from '../words.js'
 import {type Doc, readPage} from './documents.js'
 import {Excerpt} from './excerpt.js'
@@ -19,7 +19,8 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   const [documents, setDocuments] = useState<readonly Doc[] | null>(null)
   const [cursor, setCursor] = useState<string | null>(null)
   const [failure, setFailure] = useState<unknown>(null)
-  const filterFields = filterFieldsOf(space)
+  const sample = useLoaded('sample', (signal) => readPage(space, {limit}, signal))
+  const filterFields = filterFieldsOf(space, sample.value?.documents)
   const filters = filterOf(filter, filterFields)
   const key = JSON.stringify(filters)
   const reading = useRef<AbortController | null>(null)
@@ -70,7 +71,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   ]
   return (
     <section class="card">
-      <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />
+      {!sample.isLoading && <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />}
       {failure !== null && <Failure reason={failure} />}
       <p class="fine" aria-live="polite">
         {documents !== null &&

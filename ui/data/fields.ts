@@ -85,13 +85,19 @@ const jsonKinds: Readonly<Record<string, ValueKind>> = {
   boolean: 'bool',
 }
 
+/** A path with values of several kinds has the most frequent one. */
 function pathsIn(field: string, sample: readonly Doc[]): readonly FilterField[] {
-  const paths = new Map<string, FilterField>()
+  const paths = new Map<string, Map<ValueKind, number>>()
   for (const [name, value] of sample.flatMap((document) => valuesByPath(field, document[field]))) {
     const kind = jsonKinds[typeof (Array.isArray(value) ? value[0] : value)]
-    if (kind !== undefined) paths.set(name, {name, kind})
+    if (kind === undefined) continue
+    const counts = paths.get(name) ?? new Map<ValueKind, number>()
+    paths.set(name, counts.set(kind, (counts.get(kind) ?? 0) + 1))
   }
-  return [...paths.values()]
+  return [...paths].map(([name, counts]) => {
+    const [kind] = [...counts].reduce((most, each) => (each[1] > most[1] ? each : most))
+    return {name, kind}
+  })
 }
 
 export interface VectorField {
