@@ -44,12 +44,14 @@ function command(space: SpaceInfo, search: Search): string {
   const {text, textFields, near, filters, limit} = search
   const isMeaning = isByMeaning(search)
   const hasModel = vectorFieldsOf(space).some(({model}) => model !== null)
+  // The command chooses among those without an index too.
+  const vectorFields = (space.schema?.fields ?? []).filter(({type}) => type === 'vector')
   const flags = {
     text: text || null,
     by: isMeaning ? (textFields.length === 0 ? 'meaning' : null) : hasModel && near === null ? 'words' : null,
     like: near !== null && 'id' in near ? near.id : null,
     vector: near !== null && 'feature' in near && !isMeaning ? JSON.stringify(near.feature) : null,
-    field: vectorFieldsOf(space).length > 1 ? near?.field.name : null,
+    field: vectorFields.length > 1 ? near?.field.name : null,
     filter: filters && expression(filters),
     limit: String(limit),
     router: lastingRouterUrl(),
@@ -67,10 +69,18 @@ function expression(filter: Filter | Condition): string {
     const parts = filter.conditions.map((part) => ('conditions' in part ? `(${expression(part)})` : expression(part)))
     return parts.join(filter.operator === 'OR' ? ' || ' : ' && ')
   }
-  const {field, operator, value} = filter
+  const {operator, value} = filter
+  const field = filterPath(filter.field)
   const written = JSON.stringify(value)
   if (operator === 'NOT IN') return `!(${field} in ${written})`
   return `${field} ${{IN: 'in', 'ONE OF': 'in', '=': '=='}[operator] ?? operator} ${written}`
+}
+
+/** A JSON key that is no name in that language stands in brackets: `meta["first name"]`. */
+function filterPath(field: string): string {
+  return field.replace(/\.([^.]*)/g, (step, key: string) =>
+    /^[\p{L}_][\p{L}\p{N}_-]*$/u.test(key) ? step : `["${key.replace(/["\\]/g, '\\$&')}"]`,
+  )
 }
 
 function python(space: SpaceInfo, search: Search): string {
