@@ -146,6 +146,9 @@ const chinese = {
   '(empty)': '（空）',
   'Counts are of all documents.': '计数基于所有文档。',
   'Counts are of all documents with these words.': '计数基于包含这些词的所有文档。',
+  'Counts are of the documents that match the other filters.': '计数基于满足其他过滤条件的文档。',
+  'Counts are of the documents with these words that match the other filters.':
+    '计数基于包含这些词且满足其他过滤条件的文档。',
   'Counts are of the best {count} hits.': '计数基于前 {count} 个结果。',
   'Copy as code': '复制为代码',
   'Edit the request': '编辑请求',

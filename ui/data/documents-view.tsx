@@ -35,7 +35,9 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
       setCursor(page.cursor ?? null)
       setFailure(null)
     } catch (thrown) {
-      if (!signal.aborted) setFailure(thrown)
+      if (signal.aborted) return
+      setFailure(thrown)
+      if (from === null) setDocuments(null)
     }
   }
   useEffect(() => {

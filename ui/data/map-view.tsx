@@ -23,7 +23,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
   const [vectorField, setVectorField] = useState(fields[0]?.name ?? '')
   const [colourField, setColourField] = useState(filterFieldsOf(space)[0]?.name ?? scalars[0]?.name ?? '_id')
   const [pointed, setPointed] = useState<Doc | null>(null)
-  const {documents, places, share, failure} = useMap(space, vectorField)
+  const {documents, sampleCount, places, share, failure} = useMap(space, vectorField)
   const colouring = useMemo(() => colouringBy(colourField, documents), [colourField, documents])
   const hasPictures = useMemo(() => arePictures(documents.slice(0, 20), vectorField), [documents])
   if (fields.length === 0) return <p>{t('This space has no vector field.')}</p>
@@ -65,7 +65,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
         </ul>
       </div>
       <p class="fine" aria-live="polite">
-        {failure === null && caption(documents.length, share)}
+        {failure === null && caption(documents.length, sampleCount, share)}
       </p>
       {failure !== null && <Failure reason={failure} />}
       <div class="scatter">
@@ -92,21 +92,24 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
   )
 }
 
-function caption(count: number, share: number): string {
+function caption(count: number, sampleCount: number, share: number): string {
   if (share < 1) return t('Laying out the vectors…')
-  if (count === 0) return t('This space has no documents yet.')
+  if (sampleCount === 0) return t('This space has no documents yet.')
+  if (count === 0) return t('None of the random documents has this vector.')
   return t('{count} random document(s). Near ones are similar; the axes mean nothing.', {count: number(count)})
 }
 
 interface Mapped {
+  /** Those of the sample that have the vector. */
   readonly documents: readonly Doc[]
+  readonly sampleCount: number
   readonly places: Places
   /** How far the layout is, from 0 to 1. */
   readonly share: number
   readonly failure: unknown
 }
 
-const nothingYet: Mapped = {documents: [], places: [], share: 0, failure: null}
+const nothingYet: Mapped = {documents: [], sampleCount: 0, places: [], share: 0, failure: null}
 
 function useMap(space: SpaceInfo, field: string): Mapped {
   const [mapped, setMapped] = useState(nothingYet)
@@ -118,10 +121,15 @@ function useMap(space: SpaceInfo, field: string): Mapped {
       const count = Math.min(documentsMax, Math.ceil(numbersMax / dimension))
       const [sample, {layOut}] = await Promise.all([sampleDocuments(space, count, signal), import('./embedding.js')])
       const documents = sample.filter((document) => Array.isArray(document[field]))
+      const show = (places: Places, share: number) =>
+        setMapped({documents, sampleCount: sample.length, places, share, failure: null})
       if (documents.length < documentsMin)
-        return setMapped({documents, places: documents.map((_, at) => [at, 0]), share: 1, failure: null})
+        return show(
+          documents.map((_, at) => [at, 0]),
+          1,
+        )
       const vectors = documents.map((document) => document[field] as number[])
-      await layOut(vectors, (places, share) => setMapped({documents, places, share, failure: null}), signal)
+      await layOut(vectors, show, signal)
     }
     setMapped(nothingYet)
     make().catch((failure: unknown) => {

@@ -61,6 +61,7 @@ export function Facets({space, fields: all, search: whole, filters, picks, onCha
     )
     return (await Promise.all(facets)).flat()
   })
+  const isFiltered = filters !== undefined || pickedConditions(picks, all).length > 0
   const failure = useful.failure ?? counted.failure
   const toggle = (field: string, value: Value) => {
     const picked = picks.get(field) ?? []
@@ -94,9 +95,17 @@ export function Facets({space, fields: all, search: whole, filters, picks, onCha
       {counted.value?.some(({values}) => values.length > 0) && (
         <p class="fine">
           {search === null
-            ? t('Counts are of all documents.')
+            ? t(
+                isFiltered
+                  ? 'Counts are of the documents that match the other filters.'
+                  : 'Counts are of all documents.',
+              )
             : search.near === null
-              ? t('Counts are of all documents with these words.')
+              ? t(
+                  isFiltered
+                    ? 'Counts are of the documents with these words that match the other filters.'
+                    : 'Counts are of all documents with these words.',
+                )
               : t('Counts are of the best {count} hits.', {count: fusedRanks})}
         </p>
       )}
