@@ -25,7 +25,7 @@ const views: readonly (readonly [path: string, word: Word])[] = [
 ]
 
 function Page() {
-  const {path} = useAddress()
+  const {path, parameters} = useAddress()
   const [language, setLanguage] = useState(currentLanguage())
   const [needsAccount, setNeedsAccount] = useState(false)
   const [visit, setVisit] = useState(0)
@@ -77,7 +77,7 @@ function Page() {
           ◐
         </button>
       </header>
-      <main id="content" tabIndex={-1} key={`${language} ${visit}`}>
+      <main id="content" tabIndex={-1} key={visit}>
         {needsAccount ? (
           <SignIn
             onSignedIn={() => {
@@ -88,7 +88,7 @@ function Page() {
         ) : view === 'data' ? (
           <SpacesView path={rest} />
         ) : view === 'rest' ? (
-          <RestView />
+          <RestView key={String(parameters)} />
         ) : view === 'requests' ? (
           <RequestsView />
         ) : (
