@@ -1,0 +1,156 @@
+/** The web page in a real browser, on a space with several vector fields, absent values, and JSON of mixed kinds. */
+import {execFile} from 'node:child_process'
+import {promisify} from 'node:util'
+import type {Browser, Page} from 'playwright-core'
+import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {hasBrowser, startBrowser, visit} from '../harness/browser.js'
+import {binary, TestCluster} from '../harness/cluster.js'
+import {home} from '../harness/run-cli.js'
+
+const index = {type: 'INVERTED'}
+const vector = (name: string, dimension: number, type?: string) => ({
+  ...{name, type: 'vector', dimension, nullable: name !== 'a'},
+  ...(type !== undefined && {index: {name, type}}),
+})
+const bar = (column: number) => Array.from({length: 64}, (_, at) => (at % 8 <= column % 7 ? 1 : 0))
+const spaces = {
+  odd: {
+    fields: [
+      {name: 'year', type: 'integer', index, nullable: true},
+      {name: 'code', type: 'string'},
+      {name: 'meta', type: 'json', index},
+      ...[vector('a', 64, 'HNSW'), vector('b', 4, 'IVFFLAT'), vector('none', 4, 'FLAT')],
+    ],
+    documents: Array.from({length: 15}, (_, n) => ({
+      ...{_id: `d${n}`, code: `c${n}`, a: bar(n)},
+      ...(n < 14 && {year: 2011 + n}),
+      ...(n === 3 && {b: [1, 2, 3, 4]}),
+      meta: {n: n === 0 || n === 14 ? 'none' : n, 'first name': n < 2 ? 'Ann' : 'Bo'},
+    })),
+  },
+  words: {
+    fields: [{name: 'text', type: 'string', index: {type: 'FTS'}}, vector('a', 4, 'HNSW'), vector('raw', 4)],
+    documents: [{_id: 'w', text: 'Report [2024]', a: [1, 2, 3, 0]}],
+  },
+}
+
+describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
+  let browser: Browser
+  let cluster: TestCluster
+
+  beforeAll(async () => {
+    cluster = await TestCluster.start({ps: 1, embedded: true})
+    await cluster.ask('POST', '/dbs/db')
+    for (const [name, {fields, documents}] of Object.entries(spaces)) {
+      await cluster.ask('POST', '/dbs/db/spaces?timeout=30000', {name, partition_num: 1, replica_num: 1, fields})
+      await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: name, documents})
+    }
+    browser = await startBrowser()
+  })
+  afterAll(async () => {
+    await browser?.close()
+    await cluster?.stop()
+  })
+
+  const open = (view: string) => visit(browser, `${cluster.routers[0]?.url}/ui#/${view}`)
+  const texts = (page: Page, selector: string) =>
+    expect.poll(() => page.locator(selector).allInnerTexts(), {timeout: 20_000})
+  async function setFilter(page: Page, field: string, value: string) {
+    await page.getByLabel('Field', {exact: true}).selectOption(field)
+    await page.getByLabel('Value').fill(value)
+  }
+  async function idsOfCopiedCommand(page: Page) {
+    await page.getByRole('button', {name: 'Copy as code'}).click()
+    await page.getByRole('button', {name: 'vearchctl'}).click()
+    const code = await page.getByRole('region', {name: 'vearchctl'}).textContent()
+    const shell = `vearchctl() { "${process.execPath}" "${binary}" "$@" -q; }; ${code}`
+    const env = {...process.env, XDG_CONFIG_HOME: home, XDG_STATE_HOME: home}
+    return (await promisify(execFile)('sh', ['-c', shell], {env})).stdout.trim().split('\n')
+  }
+
+  test('measurements and effort belong to their search', async () => {
+    const {page, faults} = await open('data/db/odd/search?id=d3')
+    await page.getByRole('button', {name: 'Add a filter'}).click()
+    await page.getByLabel('Effort (efSearch)').fill('2')
+    for (const change of [
+      () => page.getByRole('slider', {name: 'Hits'}).fill('5'),
+      () => setFilter(page, 'year', '2012'),
+      () => page.getByLabel('Vector field').selectOption('b'),
+    ]) {
+      await page.getByRole('button', {name: 'Measure'}).click()
+      await page.locator('.curve table').waitFor()
+      await change()
+      await page.locator('.curve table').waitFor({state: 'detached'})
+    }
+    await texts(page, 'label:has-text("nprobe") b').toEqual(['80'])
+    await page.getByLabel('Vector field').selectOption('a')
+    await texts(page, 'label:has-text("efSearch") b').toEqual(['4'])
+    expect(faults).toEqual([])
+  })
+
+  test('filters by JSON paths, in the search, its command and the documents', async () => {
+    const {page, faults} = await open('data/db/odd/search?id=d0')
+    await page.getByText('Counts are of all documents.').waitFor()
+    await page.getByRole('button', {name: 'Add a filter'}).click()
+    await setFilter(page, 'meta.first name', 'Ann')
+    await page.getByText('Counts are of the documents that match the other filters.').waitFor()
+    await page.getByText('1 hit in').waitFor()
+    expect(await idsOfCopiedCommand(page)).toEqual(['d1'])
+    await page.getByRole('link', {name: 'Documents', exact: true}).click()
+    await page.getByText('15 documents shown').waitFor()
+    await page.getByRole('button', {name: 'Add a filter'}).click()
+    await setFilter(page, 'meta.n', '3')
+    await page.getByText('1 document shown').waitFor()
+    await setFilter(page, 'year', '99999999999')
+    await page.getByRole('alert').waitFor()
+    expect(await page.getByText('shown').count()).toBe(0)
+    expect(faults).toEqual([])
+  })
+
+  test('tells words from vectors in brackets', async () => {
+    const {page, faults} = await open('data/db/words/search?q=[2024]')
+    await texts(page, 'mark').toEqual(['2024'])
+    await page.getByRole('searchbox').fill('[1,2,3,]')
+    await texts(page, '[role=alert]').toEqual([expect.stringMatching(/\b3\b/)])
+    await page.getByRole('searchbox').fill('[1,2,3,4,]')
+    await page.getByText('1 of the 1 that an exact search finds').waitFor()
+    expect(await idsOfCopiedCommand(page)).toEqual(['w'])
+    expect(faults).toEqual([])
+  })
+
+  test('the map has a true legend, and leads to the search of its field', async () => {
+    const {page, faults} = await open('data/db/odd/map')
+    await texts(page, '.legend li').toEqual(['2011', '2017.5', '2024', '–'])
+    await page.getByLabel('Colour by').selectOption('meta')
+    await texts(page, '.legend li').toContainEqual(expect.stringContaining('"first name"'))
+    // The only document with this vector is in the middle.
+    const pointAtOnlyOne = async () => {
+      await page.getByLabel('Vector field').selectOption('b')
+      await page.getByText('1 random document').waitFor()
+      await page.locator('.scatter > canvas').hover()
+      await texts(page, '.pointed > b').toEqual(['d3'])
+    }
+    await pointAtOnlyOne()
+    await page.getByLabel('Vector field').selectOption('none')
+    await page.getByText('None of the random documents has this vector.').waitFor()
+    expect(await page.locator('.pointed').count()).toBe(0)
+    await pointAtOnlyOne()
+    await page.locator('.scatter > canvas').click()
+    await page.getByLabel('Effort (nprobe)').waitFor()
+    await page.getByLabel('Vector field').selectOption('a')
+    await page.getByRole('link', {name: 'Find similar: d10'}).click()
+    await page.waitForURL(/id=d10&field=a$/)
+    expect(faults).toEqual([])
+  })
+
+  test('a request follows the address, and outlasts a change of language', async () => {
+    const {page, faults} = await open('rest?path=/servers')
+    await page.getByLabel('Path').waitFor()
+    await page.evaluate(`location.hash = '#/rest?path=/document/query&body={}'`)
+    await page.getByLabel('Body').fill('{"mine": 1}')
+    await page.getByRole('button', {name: '中文'}).click()
+    expect(await page.getByLabel('路径').inputValue()).toBe('/document/query')
+    expect(await page.getByLabel('请求体').inputValue()).toBe('{"mine": 1}')
+    expect(faults).toEqual([])
+  })
+})
