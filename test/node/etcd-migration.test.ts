@@ -24,7 +24,7 @@ afterEach(() => rm(directory, {recursive: true, force: true}))
 
 async function configWithRecords(records: number) {
   const [client, peer] = await freePorts(2)
-  const text = embeddedToml(directory).replace('2370', String(client)).replace('2390', String(peer))
+  const text = embeddedToml(directory).replace(/2370|2390/g, (port) => String(port === '2370' ? client : peer))
   const config = requireConfig(loadConfig(text, 'test'))
   const store = new EmbeddedStore({directory: join(config.global.data[0] ?? '', 'metadata')}, env)
   await store.start()
