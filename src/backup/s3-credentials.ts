@@ -7,9 +7,9 @@
 
 import {homedir} from 'node:os'
 import {join} from 'node:path'
-import {request} from 'undici'
 import {jsonOrNull} from '../entity/json.js'
 import type {Env} from '../env/env.js'
+import {request} from '../env/net/node-request.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
 import {paramError} from '../errors/coded-error.js'
 import {childrenOf, childText, parseXml} from './s3-xml.js'

@@ -6,7 +6,6 @@ export interface RouterQuestion {
   readonly method: 'GET' | 'DELETE'
   /** The Authorization header of the operator's request to the master. A router checks it against the same accounts. */
   readonly authorization: string | undefined
-  readonly timeoutMs: number
   readonly signal: AbortSignal
 }
 
@@ -15,10 +14,9 @@ export type AskRouter = (url: string, question: RouterQuestion) => Promise<unkno
 
 export const askRouter =
   (request: NodeRequest): AskRouter =>
-  async (url, {method, authorization, timeoutMs, signal}) => {
+  async (url, {method, authorization, signal}) => {
     const headers = authorization === undefined ? {} : {authorization}
-    const until = {headersTimeout: timeoutMs, bodyTimeout: timeoutMs, signal}
-    const {status, text} = await request(url, {method, headers, ...until}).then(
+    const {status, text} = await request(url, {method, headers, signal}).then(
       async (answer) => ({status: answer.statusCode, text: await answer.body.text()}),
       (thrown: Error) => {
         throw new CodedError('SERVICE_UNAVAILABLE', thrown.message || thrown.name, {retryable: true, cause: thrown})

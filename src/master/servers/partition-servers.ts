@@ -6,6 +6,7 @@ import {setMaxListeners} from 'node:events'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import type {Server} from '../../entity/server.js'
+import {someAtOnce} from '../../env/tasks/some-at-once.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import {addressOf, type Call, type Dependencies, liveServer} from '../dependencies.js'
@@ -19,23 +20,17 @@ const leaderHopsMax = 3
 export type CallOutcome<T> = {readonly ok: true; readonly value: T} | {readonly ok: false; readonly error: CodedError}
 
 /** Runs `work` on every item, at most `concurrentMax` at once. Each outcome has its item, and they are in the order of the items. */
-export async function onEach<Item, T>(
+export function onEach<Item, T>(
   items: readonly Item[],
   work: (item: Item) => Promise<T>,
 ): Promise<readonly (CallOutcome<T> & {readonly item: Item})[]> {
-  const outcomes = new Array<CallOutcome<T> & {readonly item: Item}>(items.length)
-  const queue = items.entries()
-  const worker = async () => {
-    for (const [position, item] of queue) {
-      try {
-        outcomes[position] = {item, ok: true, value: await work(item)}
-      } catch (thrown) {
-        outcomes[position] = {item, ok: false, error: toCodedError(thrown)}
-      }
+  return someAtOnce(items, concurrentMax, async (item) => {
+    try {
+      return {item, ok: true, value: await work(item)} as const
+    } catch (thrown) {
+      return {item, ok: false, error: toCodedError(thrown)} as const
     }
-  }
-  await Promise.all(Array.from({length: Math.min(concurrentMax, items.length)}, worker))
-  return outcomes
+  })
 }
 
 /** Like `onEach`, but the first failure aborts the work on the other items, and is thrown. */

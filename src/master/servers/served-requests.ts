@@ -6,10 +6,12 @@
  */
 import type {RequestRates, RequestRecord, ServedBy} from '../../entity/request-record.js'
 import type {Server} from '../../entity/server.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import type {PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import {type Call, type Dependencies, liveServers} from '../dependencies.js'
 import type {AskRouter, RouterQuestion} from './ask-router.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
+import {routerAddresses} from './servers.js'
 
 interface Unheard {
   /** The processes that did not answer; absent if all did. */
@@ -30,6 +32,8 @@ export interface RequestAsker {
   /** Both if absent. */
   readonly role?: ServedBy['role'] | undefined
 }
+
+type RouterRoute = Pick<RouterQuestion, 'method'> & {readonly path: string}
 
 interface Answers<T> extends Unheard {
   readonly answers: readonly (ServedBy & {readonly value: T})[]
@@ -58,8 +62,9 @@ export class ServedRequests {
   async rates(asker: RequestAsker, call: Call): Promise<RatesList> {
     const {answers, ...unheard} = await this.#askAll(
       asker,
-      (router) => this.#router<RequestRates>(router, {method: 'GET', path: '/requests/rates'}, asker, call),
-      (server) => callServer(this.dependencies, server, 'requestRates', {}, call, reportTimeoutMs),
+      {method: 'GET', path: '/requests/rates'},
+      'requestRates',
+      {},
       call,
     )
     return {rates: answers.map(({value, ...by}) => ({...by, ...value})), ...unheard}
@@ -67,47 +72,42 @@ export class ServedRequests {
 
   async #list<M extends PsMethod & ('requestRecords' | 'cancelRequest')>(
     asker: RequestAsker,
-    question: Pick<RouterQuestion, 'method'> & {readonly path: string},
+    question: RouterRoute,
     method: M,
     request: PsRequest<M>,
     call: Call,
   ): Promise<RequestList> {
-    const {answers, ...unheard} = await this.#askAll<PsResponse<M>>(
-      asker,
-      (router) => this.#router(router, question, asker, call),
-      (server) => callServer(this.dependencies, server, method, request, call, reportTimeoutMs),
-      call,
-    )
+    const {answers, ...unheard} = await this.#askAll<M>(asker, question, method, request, call)
     const records = answers.flatMap(({role, node, value}) => value.requests.map((each) => ({role, node, ...each})))
     return {requests: this.#completed(records), ...unheard}
   }
 
-  #router<T>(
-    address: string,
-    {method, path}: Pick<RouterQuestion, 'method'> & {readonly path: string},
-    {authorization}: RequestAsker,
+  /** Routers answer `question` as partition servers answer `method`. */
+  async #askAll<M extends PsMethod>(
+    {role, authorization}: RequestAsker,
+    question: RouterRoute,
+    method: M,
+    request: PsRequest<M>,
     call: Call,
-  ): Promise<T> {
-    const timeoutMs = Math.max(1, Math.min(reportTimeoutMs, call.remainingMs()))
-    return this.ask(`http://${address}${path}`, {method, authorization, timeoutMs, signal: call.signal}) as Promise<T>
-  }
-
-  async #askAll<T>(
-    {role}: RequestAsker,
-    askRouter: (address: string) => Promise<T>,
-    askServer: (server: Server) => Promise<T>,
-    call: Call,
-  ): Promise<Answers<T>> {
+  ): Promise<Answers<PsResponse<M>>> {
+    const {dependencies} = this
     const [routers, servers] = await Promise.all([
-      role === 'ps' ? [] : this.#routers(call),
-      role === 'router' ? [] : liveServers(this.dependencies, call),
+      role === 'ps' ? [] : routerAddresses(dependencies, call),
+      role === 'router' ? [] : liveServers(dependencies, call),
     ])
+    const askRouter = (address: string) =>
+      withTimeout(
+        {clock: dependencies.clock, signal: call.signal},
+        Math.min(reportTimeoutMs, call.remainingMs()),
+        (signal) => this.ask(`http://${address}${question.path}`, {method: question.method, authorization, signal}),
+      ) as Promise<PsResponse<M>>
+    const askServer = (server: Server) => callServer(dependencies, server, method, request, call, reportTimeoutMs)
     const asked = [
       ...routers.map((address) => ({role: 'router' as const, node: address, ask: () => askRouter(address)})),
       ...servers.map((server) => ({role: 'ps' as const, node: String(server.name), ask: () => askServer(server)})),
     ]
     const outcomes = await onEach(asked, ({ask}) => ask())
-    const answers: (ServedBy & {readonly value: T})[] = []
+    const answers: (ServedBy & {readonly value: PsResponse<M>})[] = []
     const errors: (ServedBy & {readonly error: string})[] = []
     for (const outcome of outcomes) {
       const {role, node} = outcome.item
@@ -115,12 +115,6 @@ export class ServedRequests {
       else errors.push({role, node, error: outcome.error.message})
     }
     return {answers, ...(errors.length === 0 ? {} : {errors})}
-  }
-
-  async #routers(call: Call): Promise<string[]> {
-    const {store, keys} = this.dependencies.repository
-    const {kvs} = await store.range(keys.routerPrefix, call)
-    return kvs.map(({value}) => new TextDecoder().decode(value))
   }
 
   /** A partition server knows neither the name of the database nor the client. */

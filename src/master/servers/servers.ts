@@ -83,11 +83,15 @@ export class Servers {
   }
 
   /** The IPs of the routers, as in Vearch, which has one on each machine. */
-  async routers({signal}: Call): Promise<string[]> {
-    const {store, keys} = this.dependencies.repository
-    const {kvs} = await store.range(keys.routerPrefix, {signal})
-    return [...new Set(kvs.map(({value}) => new TextDecoder().decode(value).split(':')[0] ?? ''))]
+  async routers(call: Call): Promise<string[]> {
+    const addresses = await routerAddresses(this.dependencies, call)
+    return [...new Set(addresses.map((address) => address.split(':')[0] ?? ''))]
   }
+}
+
+export async function routerAddresses({repository: {store, keys}}: Dependencies, {signal}: Call): Promise<string[]> {
+  const {kvs} = await store.range(keys.routerPrefix, {signal})
+  return kvs.map(({value}) => new TextDecoder().decode(value))
 }
 
 function isPartitionRecord(text: string): boolean {
