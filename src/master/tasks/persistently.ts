@@ -5,6 +5,8 @@ import type {Call, Dependencies} from '../dependencies.js'
 
 /** The retry timeout: long enough for a server to restart, or for another one to become leader. */
 const patienceMs = 600_000
+/** An attempt that ran for long was at work and not waiting, so it counts as no more than this. */
+const countedMsMax = 60_000
 const pauses = {firstMs: 500, mostMs: 10_000}
 /** These are not marked as retryable, but a server that stops or starts causes them too. */
 const passing: ReadonlySet<ErrorName> = new Set(['CANCELED', 'PARTITION_NOT_LEADER', 'PARTITION_NOT_EXIST'])
@@ -16,11 +18,14 @@ export async function persistently<T>(
   {signal}: Call,
   work: () => Promise<T>,
 ): Promise<T> {
-  const startedAt = clock.nowMs()
+  let failedAtMs: number | null = null
+  let waitedMs = 0
   const failed = (thrown: unknown) => {
     signal.throwIfAborted()
     const mayRepeat = thrown instanceof CodedError && (thrown.retryable || passing.has(thrown.errorName))
-    if (!mayRepeat || clock.nowMs() - startedAt > patienceMs) throw thrown
+    if (failedAtMs !== null) waitedMs += Math.min(clock.nowMs() - failedAtMs, countedMsMax)
+    failedAtMs = clock.nowMs()
+    if (!mayRepeat || waitedMs > patienceMs) throw thrown
     log.warn('master.work.repeated', {what, error: thrown.message})
     waits(`${what}: ${thrown.message}`)
   }
