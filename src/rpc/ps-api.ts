@@ -80,7 +80,7 @@ export interface PsApi {
   }
 
   /**
-   * About the process of the server, as are the next four. METHOD_NOT_IMPLEMENT if the server was not given its process.
+   * About the process of the server, as are the next five. METHOD_NOT_IMPLEMENT if the server was not given its process.
    */
   processFacts: {request: Record<string, never>; response: ProcessFacts}
   setLogLevel: {request: {level: LogLevel}; response: ProcessFacts}

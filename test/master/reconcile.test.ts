@@ -107,6 +107,7 @@ test.each<[string, Partial<ObservedState>, string[]]>([
     {spaces: [space(1, 1, 1)], servers: alive(1), claims: [claim(1, true)]},
     [],
   ],
+  ['an enabled space of version 1 stays', {spaces: [{...space(1, 1, 1), enabled: true}], servers: alive(1)}, []],
   ['an unfinished space without a claim is removed', {spaces: [space(1, 1, 1)], servers: alive(1)}, ['remove s1']],
   [
     'an unfinished space whose creator has given up is removed',

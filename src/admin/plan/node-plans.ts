@@ -15,7 +15,7 @@ import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import {isChanging} from '../snapshot/observed-partition.js'
 import {leadersByNode} from '../snapshot/replica-facts.js'
 import {blockedBy, type Plan} from './plan.js'
-import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
+import {type DraftOptions, flagsText, isBeingFilled, PlanDraft} from './plan-draft.js'
 
 type Options = Pick<DraftOptions, 'force'>
 type EmptyOptions = Options & {readonly to?: NodeId | null}
@@ -120,13 +120,12 @@ export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Opt
 function moveAll(draft: PlanDraft, node: NodeId, to: NodeId | null): void {
   const changing = [...draft.snapshot.partitions.values()].filter((observed) => isChanging(observed, node))
   for (const observed of new Set([...draft.placements.on(node), ...changing])) {
-    const {placement} = draft.observed(observed.id)
-    if (placement.leader === null || !isAlive(draft.snapshot, placement.leader)) {
-      draft.block(blockedBy('plan.blocked.noLeader', {partition: observed.id}))
-      continue
-    }
+    const {leader} = draft.observed(observed.id).placement
     const target = to ?? draft.candidates.forReplica(observed, node)[0]
-    if (observed.change !== null) draft.block(blockedBy('plan.blocked.changing', {partition: observed.id}))
+    // A partition that is being filled has no leader yet, and its move is refused for the better reason.
+    if (!isBeingFilled(observed) && (leader === null || !isAlive(draft.snapshot, leader)))
+      draft.block(blockedBy('plan.blocked.noLeader', {partition: observed.id}))
+    else if (observed.change !== null) draft.block(blockedBy('plan.blocked.changing', {partition: observed.id}))
     else if (target === undefined) draft.block(blockedBy('plan.blocked.noTarget', {partition: observed.id, node}))
     else draft.attempt(observed.id, () => draft.move(observed.id, node, target))
   }

@@ -183,11 +183,9 @@ export class PlanDraft {
     return planOf(content, takenAtMs)
   }
 
-  /** The masters change neither replicas nor leader of a new partition until its space lists it. */
   #changeable(partition: PartitionId) {
     const found = this.observed(partition)
-    const {listing} = found.observed
-    if (listing === null || listing.position < listing.space.value.partitions.length) return found
+    if (!isBeingFilled(found.observed)) return found
     throw refused(
       sentence`partition ${partition}: it is still being filled; repeat this afterwards`,
       'vearchctl tasks list',
@@ -245,4 +243,9 @@ export class PlanDraft {
 
 export function noNextLeader(partition: PartitionId): never {
   throw refused(sentence`partition ${partition}: no other replica is up that could become leader`)
+}
+
+/** The masters change neither replicas nor leader of a new partition until its space lists it. */
+export function isBeingFilled({listing}: ObservedPartition): boolean {
+  return listing !== null && listing.position >= listing.space.value.partitions.length
 }

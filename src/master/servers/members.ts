@@ -3,7 +3,7 @@
 import type {MasterConfig} from '../../config/config.js'
 import type {StartedWith} from '../../env/process/own-process.js'
 import {memberId} from '../../meta/member-id.js'
-import {decodeRecord, putRecord} from '../../meta/repository.js'
+import {putRecord} from '../../meta/repository.js'
 import type {EtcdMemberReport} from '../../meta/store.js'
 import type {Call, Dependencies} from '../dependencies.js'
 
@@ -31,12 +31,13 @@ export class Members {
     await store.transact({then: [putRecord(keys.member(String(memberId(this.self.name))), record)]})
   }
 
-  /** Has the shape of etcd's member list. */
+  /** Has the shape of etcd's member list. A record that cannot be read is left out. */
   async list(call: Call): Promise<{header: unknown; members: Member[]}> {
-    const {store, keys} = this.dependencies.repository
-    const {kvs} = await store.range(keys.memberPrefix, {signal: call.signal})
-    const members = kvs.map(({key, value}): Member => {
-      const {name, address, etcd_peer_port: peer, etcd_client_port: client} = decodeRecord<MasterConfig>(value)
+    const {repository} = this.dependencies
+    const {keys} = repository
+    const {items} = await repository.list<MasterConfig>(keys.memberPrefix, {signal: call.signal})
+    const members = items.map(({key, value}): Member => {
+      const {name, address, etcd_peer_port: peer, etcd_client_port: client} = value
       return {
         ID: BigInt(key.slice(keys.memberPrefix.length)),
         name,

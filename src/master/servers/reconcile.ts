@@ -9,7 +9,7 @@ import {addTo} from '../../entity/maps.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import type {Removal} from '../../entity/removal.js'
 import type {FailServer, Server} from '../../entity/server.js'
-import type {Space} from '../../entity/space.js'
+import {isBeingCreated, type Space} from '../../entity/space.js'
 
 export interface ObservedState {
   readonly spaces: readonly Space[]
@@ -61,7 +61,7 @@ function failures({spaces, servers, failServers, lastSeen, isSettled, removals}:
 /** A space that was never published and that no master works on was left behind by a master that died. */
 function unfinished({spaces, claims}: ObservedState): Action[] {
   const claimed = new Set(claims.map(({space}) => space))
-  const orphans = spaces.filter(({id, version}) => version <= 1 && !claimed.has(id))
+  const orphans = spaces.filter((space) => isBeingCreated(space) && !claimed.has(space.id))
   const abandoned = claims.filter(({alive}) => !alive)
   return [
     ...orphans.map((space): Action => ({type: 'removeUnfinished', space})),

@@ -5,6 +5,7 @@
 import {type NodeId, spaceId} from '../../entity/ids.js'
 import type {Removal} from '../../entity/removal.js'
 import type {FailServer, Server, StartedServer} from '../../entity/server.js'
+import {isBeingCreated} from '../../entity/space.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import type {ViewChange} from '../../meta/live-view.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
@@ -170,7 +171,7 @@ export class Reconciler {
         const {db_id, id} = action.space
         const stored = await repository.space(db_id, id, {signal: call.signal})
         const claims = await this.#claims(call.signal)
-        if (stored === null || stored.value.version > 1 || claims.some(({space}) => space === id)) return
+        if (stored === null || !isBeingCreated(stored.value) || claims.some(({space}) => space === id)) return
         await this.removal.remove(stored, call, {isUnused: true})
         return
       }

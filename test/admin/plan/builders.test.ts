@@ -280,7 +280,10 @@ test.each<[string, Change, Build, RegExp[], string[]]>([
   ],
   [
     'a space is being restored',
-    (cluster) => cluster.editSpace({version: 1, enabled: false}),
+    (cluster) => {
+      cluster.editSpace({version: 1, enabled: false})
+      for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0, Replicas: {}})
+    },
     (snapshot) => planDrain(snapshot, n(3)),
     [/^partition 1: it is still being filled/, /^partition 2: it is still being filled/],
     [],

@@ -44,8 +44,8 @@ export const service: readonly Mutant[] = [
     'leave an incomplete space when its creation fails',
     'P7',
     'master/servers/reconcile.js',
-    'version <= 1 && !claimed.has(id)',
-    'version <= 0 && !claimed.has(id)',
+    'isBeingCreated(space) && !claimed.has(space.id)',
+    'false',
     {plan: 'master-dies-while-creating-space.json'},
   ),
   mutant(
