@@ -65,6 +65,10 @@ def test_a_string_is_no_list_of_ids(store):
             call("ab")
 
 
+def test_zero_is_an_id(store):
+    assert store.add_texts(["east", "west"], ids=range(2)) == ["0", "1"]
+
+
 def test_an_alias_stands_for_its_space(store, space):
     name = f"{space.name}_alias"
     space.send("POST", f"/alias/{name}{space.path}")

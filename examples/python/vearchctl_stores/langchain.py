@@ -66,7 +66,7 @@ class VearchctlStore(VectorStore):
 
     def add_texts(self, texts, metadatas=None, *, ids=None, batch_size=1000):
         texts = list(texts)
-        ids = [id or str(uuid.uuid4()) for id in listed(ids or [None] * len(texts))]
+        ids = [str(uuid.uuid4() if id in (None, "") else id) for id in listed(ids or [None] * len(texts))]
         rows = list(zip(ids, texts, metadatas or [{}] * len(texts), strict=True))
         for at in range(0, len(rows), batch_size):
             vectors = self.embedding.embed_documents(texts[at:at + batch_size])

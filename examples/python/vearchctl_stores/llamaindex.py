@@ -49,6 +49,7 @@ class VearchctlStore(BasePydanticVectorStore):
             stored = node_to_metadata_dict(node, remove_text=True, flat_metadata=False)
             return {key: stored[key] for key in ("_node_content", "_node_type")}
 
+        nodes = list(nodes)
         self.space.upsert([{
             "_id": node.node_id, "document": node.ref_doc_id or "", "text": node.get_content(), "node": own(node),
             "metadata": json.loads(own(node)["_node_content"])["metadata"], "embedding": node.get_embedding(),
