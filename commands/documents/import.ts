@@ -3,6 +3,7 @@ import {counted} from '../../src/admin/messages/message.js'
 import {proposal} from '../../src/admin/session/changes/proposal.js'
 import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import {deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
+import {namesIds} from '../../src/admin/topics/documents/column-match.js'
 import {creationFor} from '../../src/admin/topics/documents/create-for-file.js'
 import {
   type DocumentField,
@@ -343,7 +344,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         sheet: this.flags.sheet,
         hasFormulaGuard: !this.globals['no-formula-guard'],
       },
-      map: new Map(map.map(fieldAndColumn)),
+      map: columnsByField(map),
       skip,
       vectors: vectors === undefined ? null : {path, field: field ?? null},
       decimal: decimal === undefined ? null : decimal === ',' ? ',' : '.',
@@ -358,7 +359,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
 function hasIds({source}: OpenedFile, {usesRowNumbers, map, skip}: ImportOptions): boolean {
   const taken = [...skip, ...map.values()]
   const names = [...map.keys(), ...source.columns.filter((column) => !taken.includes(column))]
-  return usesRowNumbers || names.some((name) => /^_?id$/i.test(name))
+  return usesRowNumbers || names.some(namesIds)
 }
 
 /** The number of a refused chunk would not tell where it is. */
@@ -373,8 +374,19 @@ function namingSources(watcher: ImportWatcher, {chunks}: TextFiles): ImportWatch
   }
 }
 
-function fieldAndColumn(pair: string): readonly [string, string] {
-  const [, field, column] = /^([^=]+)=(.+)$/s.exec(pair) ?? []
-  if (field !== undefined && column !== undefined) return [field, column]
-  throw new CodedError('USAGE', sentence`--map ${pair} has no column`, {hint: sentence`write --map FIELD=COLUMN`})
+function columnsByField(pairs: readonly string[]): ReadonlyMap<string, string> {
+  const map = new Map<string, string>()
+  for (const pair of new Set(pairs)) {
+    const [, field, column] = /^([^=]+)=(.+)$/s.exec(pair) ?? []
+    if (field === undefined || column === undefined)
+      throw new CodedError('USAGE', sentence`--map ${pair} has no column`, {hint: sentence`write --map FIELD=COLUMN`})
+    const earlier = [...map].find(([name, source]) => name === field || source === column)?.join('=')
+    if (earlier !== undefined)
+      throw new CodedError(
+        'USAGE',
+        sentence`--map has both ${earlier} and ${pair}, but a field has one column and a column one field`,
+      )
+    map.set(field, column)
+  }
+  return map
 }

@@ -4,6 +4,8 @@ export const documentsChinese = {
   '--{} does not choose what this command changes': '--{0} 不能选择此命令更改的内容',
   '--into is missing: the space that gets the documents': '缺少 --into：接收文档的空间',
   '--map {} has no column': '--map {0} 中没有列名',
+  '--map has both {} and {}, but a field has one column and a column one field':
+    '--map 同时包含 {0} 和 {1}，但字段与列必须一一对应',
   '--map: there is no column {}': '--map：没有名为 {0} 的列',
   '--map: {} has no field {}': '--map：{0} 没有字段 {1}',
   '--names has {} names, and {} has {} columns': '--names 有 {0} 个名称，而 {1} 有 {2} 列',

@@ -35,6 +35,7 @@ export const filesChinese: Readonly<Record<string, string>> = {
   'choose one with --sheet NAME': '请用 --sheet NAME 选择一个',
   'it has a formula without a result; open the workbook in a spreadsheet and save it':
     '其中有尚未计算的公式；请用电子表格软件打开工作簿并保存',
+  '{} has no array {}, only {}': '{0} 中没有数组 {1}，只有 {2}',
   'the arrays of {} are not the columns of one table: {}': '{0} 中的数组不是同一张表的各列：{1}',
   "save vectors in NumPy with numpy.stack(array).astype('float32'), and texts in an .npz file with array.astype(str)":
     "请在 NumPy 中用 numpy.stack(array).astype('float32') 保存向量，用 array.astype(str) 把文本保存到 .npz 文件",

@@ -102,3 +102,8 @@ export function lineFeedsIn(text: string | Buffer): number {
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) count++
   return count
 }
+
+/** A binary cell as a text: as it is if it is UTF-8, or else as a `data:` URL. */
+export function textOfBytes(bytes: Buffer): string {
+  return isUtf8(bytes) ? bytes.toString() : `data:application/octet-stream;base64,${bytes.toString('base64')}`
+}

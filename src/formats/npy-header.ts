@@ -3,6 +3,7 @@ import {Buffer} from 'node:buffer'
 import {renderDate} from '../entity/date.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
+import {textOfBytes} from './file-text.js'
 
 export interface ElementType {
   readonly bytes: number
@@ -40,6 +41,8 @@ const numberReaders: Readonly<Record<string, ElementType['read']>> = {
 
 const nanosByUnit: Readonly<Record<string, bigint>> = {
   D: 86_400_000_000_000n,
+  h: 3_600_000_000_000n,
+  m: 60_000_000_000n,
   s: 10n ** 9n,
   ms: 10n ** 6n,
   us: 1_000n,
@@ -64,7 +67,7 @@ export function elementType(name: string): ElementType | null {
     array: null,
     read: (all, at) => decode(all.subarray(at, at + length)).replace(/\0+$/, ''),
   })
-  if (kind === 'S') return text(bytes, (stored) => stored.toString())
+  if (kind === 'S') return text(bytes, (stored) => textOfBytes(stored.subarray(0, stored.findLastIndex(Boolean) + 1)))
   if (kind === 'U') return text(bytes * 4, utf32)
   if (kind !== 'M' || typeof nanos !== 'bigint') return null
   const date = (count: bigint) => (count === -(2n ** 63n) ? null : renderDate(count * nanos))

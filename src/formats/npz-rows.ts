@@ -16,6 +16,8 @@ export async function npzRows(
 ): Promise<Pick<RowSource, 'columns' | 'pieces'>> {
   const arrays: {name: string; header: NpyHeader; pieces: AsyncIterator<unknown[]>; cells: unknown[]}[] = []
   const names = [...entries.keys()].map((name) => name.replace(/\.npy$/, ''))
+  if (wanted !== undefined && !names.includes(wanted))
+    throw new CodedError('USAGE', sentence`${path} has no array ${wanted}, only ${names.join(', ')}`)
   for (const [at, entry] of [...entries.values()].entries()) {
     const name = names[at] ?? ''
     if (wanted !== undefined && name !== wanted) continue

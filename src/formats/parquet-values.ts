@@ -8,6 +8,7 @@ import {isListLike, isMapLike} from 'hyparquet/src/schema.js'
 import {isObject} from '../entity/json.js'
 import {sentence, type Text} from '../entity/sentence.js'
 import {Decimal} from './decimal.js'
+import {textOfBytes} from './file-text.js'
 
 type Conversion = (value: unknown) => unknown
 
@@ -110,10 +111,7 @@ function leafConversion(
   if (!isBinary || (old !== undefined && old !== 'BSON') || (logical !== undefined && logical.type !== 'BSON'))
     return null
   // Older programs do not mark their texts.
-  return (value) => {
-    const bytes = bufferOf(value)
-    return isUtf8(bytes) ? bytes.toString() : `data:application/octet-stream;base64,${bytes.toString('base64')}`
-  }
+  return (value) => textOfBytes(bufferOf(value))
 }
 
 /** Bytes are a two's complement, with the highest byte first. */

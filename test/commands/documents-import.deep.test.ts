@@ -68,6 +68,21 @@ test('a file becomes a space and its documents, and what is wrong is kept aside'
   ])
 })
 
+test.each(['id=sku,code=sku', 'id=sku,id=code'])(
+  '--map %s is refused, because one of them would be lost',
+  async (map) => {
+    await writeFile(path('twice.csv'), 'sku,code,title\na,1,a red lamp\n')
+    const {code, stderr} = await runCli(words(path('twice.csv'), '--into', 'shop/twice', '--create', '--map', map))
+    expect([code, stderr]).toEqual([2, expect.stringContaining(`--map has both ${map.replace(',', ' and ')}`)])
+  },
+)
+
+test('--skip leaves out one of the numbered columns of a vector', async () => {
+  await writeFile(path('numbered.csv'), 'id,v0,v1,v2,v3,v4\na,1,2,3,4,5\n')
+  expect((await importing(path('numbered.csv'), '--into', 'shop/numbered', '--create', '--skip', 'v4')).code).toBe(0)
+  expect(await documentsOf('numbered', ['a'])).toEqual([{_id: 'a', v: [1, 2, 3, 4]}])
+})
+
 describe('into a space that exists', () => {
   beforeAll(async () => {
     await cluster.ask('POST', '/dbs/shop').catch(() => {})

@@ -241,6 +241,14 @@ test.each([
   expect([0, bytes].map((at) => Number(read?.(Buffer.from(hex, 'hex'), at)))).toEqual(numbers)
 })
 
+test.each([
+  ['|S4', '61c3a900', 'aé'],
+  ['|S4', 'ff010000', 'data:application/octet-stream;base64,/wE='],
+  ['<M8[m]', '3d00000000000000', expect.stringMatching(/^1970-01-01T01:01:00/)],
+])('an element of the type %s with the bytes %s in .npz', (name, hex, text) => {
+  expect(elementType(name)?.read(Buffer.from(hex, 'hex'), 0)).toEqual(text)
+})
+
 test('Parquet, also gzipped and without an ending that tells', async () => {
   const content = new Uint8Array(
     parquetWriteBuffer({

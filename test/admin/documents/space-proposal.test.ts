@@ -49,11 +49,29 @@ test('a column of numbers shows how those of another one are written', () => {
 
 test('a column ID has the ids and becomes no field, unless another one has them', () => {
   expect(typesOf(['ID', 'n'], [['a', '1']], null)).toEqual(['double'])
+  expect(typesOf(['ID#', 'n'], [['a', '1']], null)).toEqual(['double'])
   expect(typesOf(['ID', '_id'], [['a', '1']], null)).toEqual(['string'])
 })
 
 test('a few numbered columns beside a vector are fields of their own', () => {
   expect(typesOf(['q1', 'q2', 'q3', 'q4'], [['1', '2', '3', '4']], null)).toEqual(Array(4).fill('double'))
+})
+
+test.each([
+  [
+    ['embargo_1', 'embargo_2'],
+    ['1.5', '2.5'],
+    ['double', 'double'],
+  ],
+  [['emb_1', 'emb_2'], ['1.5', '2.5'], ['vector']],
+  [
+    ['feature1', 'feature2'],
+    ['16777217', '3'],
+    ['double', 'double'],
+  ],
+  [['vec_ids'], [[16_777_217, 16_777_219]], ['json']],
+])('the name of %j makes a vector only of what can be one', (columns, cells, types) => {
+  expect(typesOf(columns, [cells], null)).toEqual(types)
 })
 
 function typesOf(columns: readonly string[], rows: readonly (readonly unknown[])[], decimal: DecimalSign | null) {

@@ -36,6 +36,7 @@ export function matchColumns(
   const fields = new Map(schema.fields.map((field) => [field.name, field]))
   const uses = new Map<string, ColumnUse>()
   const taken = new Set(vectorField === null ? [] : [vectorField.name])
+  const kept = columns.filter((column) => !skip.includes(column))
   for (const [name, column] of map) {
     const use = useOf(name, fields)
     if (use === null) {
@@ -49,16 +50,16 @@ export function matchColumns(
       })
     }
     taken.add(use.type === 'id' ? '_id' : name)
-    assign(uses, column, use, columns)
+    assign(uses, column, use, kept)
   }
   const names = fieldNames(columns)
   for (const name of ['_id', ...fields.keys()]) {
     if (taken.has(name)) continue
     const use = useOf(name, fields)
-    const free = columns.filter((column) => !uses.has(column) && !skip.includes(column))
+    const free = kept.filter((column) => !uses.has(column))
     const proposed = columns[names.indexOf(name)] ?? ''
     const column = proposed !== '' && free.includes(proposed) ? proposed : columnFor(name, free, fields)
-    if (use !== null && column !== null) assign(uses, column, use, columns)
+    if (use !== null && column !== null) assign(uses, column, use, kept)
   }
   const isSkipped = (column: string) => column === '' || skip.includes(column) || skip.includes('*')
   const match: ColumnMatch = (column) => uses.get(column) ?? (isSkipped(column) ? {type: 'skip'} : null)
@@ -149,6 +150,11 @@ export function withPaths(columns: readonly string[], map: ImportOptions['map'],
     cellsOf: (cells: readonly unknown[]) =>
       paths.length === 0 ? cells : [...paths.map(({at, keys}) => partOf(cells[at], keys)), ...cells],
   }
+}
+
+/** Whether a column of this name has the ids, if no better one does. */
+export function namesIds(column: string): boolean {
+  return plain(column) === 'id'
 }
 
 function plain(name: string): string {

@@ -9,7 +9,7 @@ import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {FileFormat, Row} from '../../../formats/row-source.js'
 import {elementIn, isNumberCell, standsForNothing} from './cell-value.js'
-import {fieldNames, numbered, withPaths} from './column-match.js'
+import {fieldNames, namesIds, numbered, withPaths} from './column-match.js'
 import {columnType, provedSign, type SampledColumn} from './column-type.js'
 import type {ImportOptions} from './import-options.js'
 import {isShortened, withNumbers, writtenVector} from './written-list.js'
@@ -56,7 +56,7 @@ const replicasMax = 3
 /** Unless their name says so, fewer numbers than this are not a second vector, and fewer numbered columns are none at all. */
 const unnamedDimensionMin = 32
 const integerColumnsMin = 128
-const vectorName = /vec|(?<![a-z])emb|embed|^(?:v|values|features)$/i
+const vectorName = /vec|(?<![a-z])embs?(?![a-z])|embed|^(?:v|values|features)$/i
 const elementName = /^(?:[defx]|dim|feat|feature|)$/i
 /** Up to here, a 32-bit float holds every integer. */
 const floatIntegerMax = 2 ** 24
@@ -159,7 +159,7 @@ function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: Pr
       mapped.has(stem) ||
       ((vectorName.test(stem) || elementName.test(stem)) && parts.length >= (stem.length === 1 ? 4 : 2))
     if (whole.length * 2 <= sample.length || parts.length < (isNamed ? 2 : unnamedDimensionMin)) return []
-    if (!isNamed && !isMatrix(whole, integerColumnsMin)) return []
+    if (!mapped.has(stem) && !isMatrix(whole, isNamed ? 2 : integerColumnsMin)) return []
     for (const part of parts) elements.add(part)
     return [vectorField(mapped.get(stem) ?? (fieldNames([stem || 'vector'])[0] as string), whole)]
   })
@@ -169,13 +169,13 @@ function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: Pr
     ['_id', 'id'].find((name) => map.has(name)) ??
     given.find((name) => name === '_id') ??
     given.find((name) => name === 'id') ??
-    given.find((name) => /^_?id$/i.test(name))
+    given.find(namesIds)
   const sampled = columns.flatMap((column, at) => {
     const isId = mapped.has(column) ? /^_?id$/.test(mapped.get(column) ?? '') : column === idName
     if (isId || !kept.includes(column) || elements.has(column)) return []
     const cells = rows.map((row) => row[at]).filter((cell) => !isAbsent(cell))
     const hasGaps = cells.length < rows.length || cells.some(standsForNothing)
-    const isWritten = !/^(?:json|parquet)/.test(format)
+    const isWritten = !/^(?:json|parquet|npz)/.test(format)
     return [{name: mapped.get(column) ?? names[at] ?? column, column, cells, hasGaps, isWritten}]
   })
   return {columns: sampled, spread}
@@ -200,7 +200,7 @@ function vectorsIn({name, column, cells: all}: SampledColumn & {column: string},
   const usual = lists.filter(({length}) => length === dimension)
   if (lists.length * 2 <= cells.length || dimension < 2) return null
   const isRagged = usual.length < lists.length && lists.every((list) => list.every(Number.isInteger))
-  return isNamed || (!isRagged && isMatrix(usual, 2)) ? usual : null
+  return (isNamed && !/ids$/i.test(name)) || (!isRagged && isMatrix(usual, 2)) ? usual : null
 }
 
 /** Integers may be ids, which 32-bit floats would round, or the answers of a survey. */
