@@ -56,7 +56,7 @@ export class GroupState {
     return index < this.#firstIndex ? null : (this.entries.at(index)?.term ?? null)
   }
 
-  /** The first one describes the log as if it were compacted to its end, and so gives the term of the last entry. */
+  /** Returns two summaries. The first describes the log as if it were compacted to its end, and so gives its last term. */
   summaries(): [end: GroupSummary, whole: GroupSummary] {
     const {id, firstIndex, lastIndex, hardState} = this
     const whole = {group: id, firstIndex, prefixTerm: this.#prefixTerm, lastIndex, hardState}

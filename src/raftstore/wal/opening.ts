@@ -7,13 +7,18 @@
  * them in order, so the last one counts.
  */
 import type {GroupSummary} from './group-state.js'
-import {RecordKind, recordHeaderBytes, type WalRecord} from './record.js'
+import {headerAt, RecordKind, recordHeaderBytes, type WalRecord} from './record.js'
+import {segmentHeaderBytes} from './segment.js'
 
 const summaryBytes = 52
 
-/** Size of the opening record for this number of groups. */
-export function openingBytes(groups: number): number {
-  return recordHeaderBytes + 2 * groups * summaryBytes
+/**
+ * Whether a segment ends no later than its opening record, as after a crash during its creation. The number of groups
+ * gives the size of a record whose header cannot be read.
+ */
+export function endsWithOpening(bytes: Buffer, salt: number | null, groups: number): boolean {
+  const header = salt === null ? null : headerAt(bytes, segmentHeaderBytes, salt)
+  return bytes.length <= (header?.end ?? segmentHeaderBytes + recordHeaderBytes + 2 * groups * summaryBytes)
 }
 
 export function openingRecord(summaries: readonly GroupSummary[]): WalRecord {

@@ -10,7 +10,7 @@ import type {Env} from '../../env/env.js'
 import type {Failpoints} from '../../env/failpoints.js'
 import {decodeFooter, decodeTrailer, footerIn, trailerBytes} from './footer.js'
 import {LogState} from './log-state.js'
-import {openingBytes} from './opening.js'
+import {endsWithOpening} from './opening.js'
 import {type FoundRecord, RecordKind, recordHeaderBytes, walRecordAt} from './record.js'
 import {isTornTail, type Scan, scanRecords} from './scan.js'
 import {corrupt, decodeHeader, Segment, segmentHeaderBytes, segmentNames} from './segment.js'
@@ -144,14 +144,15 @@ class Recovery {
    */
   async #discard(name: string): Promise<void> {
     const path = `${this.directory}/${name}`
-    const size = (await this.disk.readFile(path))?.length ?? 0
-    const bytesWhenBegun = segmentHeaderBytes + openingBytes(this.#state.groups.size)
-    const {segments} = this.#state
-    const isNext = segments.size === 0 || segments.has(Number.parseInt(name, 10) - 1)
-    if (size > bytesWhenBegun || !isNext) throw corrupt(path, 0, 'the beginning of the file is damaged')
+    const sequence = Number.parseInt(name, 10)
+    const bytes = Buffer.from((await this.disk.readFile(path)) ?? [])
+    const {segments, groups} = this.#state
+    const isNext = segments.size === 0 || segments.has(sequence - 1)
+    if (!isNext || !endsWithOpening(bytes, decodeHeader(bytes, sequence, path), groups.size))
+      throw corrupt(path, 0, 'the beginning of the file is damaged')
     await this.disk.remove(path)
     await this.disk.syncDirectory(this.directory)
-    this.#tornBytes += size
+    this.#tornBytes += bytes.length
   }
 
   /**

@@ -17,7 +17,7 @@ import type {LogEntry} from '../log.js'
 import {decodeFooter, decodeTrailer, footerIn, trailerBytes} from './footer.js'
 import {type GroupState, type GroupSummary, noSegment} from './group-state.js'
 import {LogState} from './log-state.js'
-import {decodeOpening, openingBytes} from './opening.js'
+import {decodeOpening, endsWithOpening} from './opening.js'
 import {readEntries} from './reader.js'
 import {
   correctedRecordAt,
@@ -205,8 +205,7 @@ export class Survey {
       // Without this opening record, votes and truncations in those bytes are lost.
       if (unscanned > 0) this.#unreadable(unscanned)
       // A crash during its creation leaves the last segment like this, before it holds any record.
-      if (isLast && isNext && bytes.length <= segmentHeaderBytes + openingBytes(this.state.groups.size))
-        return file.close()
+      if (isLast && isNext && endsWithOpening(bytes, salt, this.state.groups.size)) return file.close()
       if (!isNext) this.#unreadable(recordHeaderBytes)
     }
     if (salt === null) {

@@ -7,7 +7,7 @@ import type {Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {decodeFooter, decodeTrailer, trailerBytes} from './footer.js'
 import {LogState} from './log-state.js'
-import {openingBytes} from './opening.js'
+import {endsWithOpening} from './opening.js'
 import {type FoundRecord, RecordKind} from './record.js'
 import {isTornTail, scanRecords} from './scan.js'
 import {decodeHeader, Segment, segmentHeaderBytes, segmentNames} from './segment.js'
@@ -66,7 +66,7 @@ async function verifySegment(disk: Disk, {directory, name, isLast, state}: Segme
     const isTorn = !scan.sealed && scan.end < bytes.length
     if (salt === null || scan.records[0]?.kind !== RecordKind.opening) {
       // A crash during its creation may leave the last segment with an incomplete head.
-      const isBeginning = isLast && bytes.length <= segmentHeaderBytes + openingBytes(state.groups.size)
+      const isBeginning = isLast && endsWithOpening(bytes, salt, state.groups.size)
       return {
         ...summary,
         state: isBeginning ? 'torn' : 'damaged',

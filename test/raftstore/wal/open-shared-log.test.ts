@@ -5,7 +5,8 @@ import {silentLog} from '../../../src/env/log.js'
 import {systemEnv} from '../../../src/env/system-env.js'
 import type {LogEntry} from '../../../src/raftstore/log.js'
 import {damagedLogs, type OpenSharedLog, openSharedLog} from '../../../src/raftstore/wal/open-shared-log.js'
-import {type FoundRecord, RecordKind, recordHeaderBytes} from '../../../src/raftstore/wal/record.js'
+import {decodeOpening, openingRecord} from '../../../src/raftstore/wal/opening.js'
+import {encodeBatch, type FoundRecord, RecordKind, recordHeaderBytes} from '../../../src/raftstore/wal/record.js'
 import {scanRecords} from '../../../src/raftstore/wal/scan.js'
 import {decodeHeader, segmentHeaderBytes} from '../../../src/raftstore/wal/segment.js'
 import {SeededRandom} from '../../harness/random.js'
@@ -81,6 +82,27 @@ describe('a damaged opening record', () => {
     disk.damage(last, flipped(segmentHeaderBytes + recordHeaderBytes + 10))
     return {disk, first}
   }
+
+  it('of an earlier version, which is shorter, is not taken for an interrupted creation', async () => {
+    const disk = new SimDisk(new SeededRandom(1))
+    const {log} = await open(disk, 1_000)
+    for (const group of groups) await log.group(group).append([entry(1, group === 3 ? 1_000 : 8)])
+    await log.close()
+    const last = (await segmentsOf(disk)).at(-1) ?? ''
+    const [opening] = await recordsIn(disk, last)
+    const summaries = decodeOpening(opening?.payload ?? Buffer.alloc(0)).filter((_, at) => at % 2 === 1)
+    disk.damage(last, (bytes) => {
+      const salt = decodeHeader(bytes, 2, last) ?? 0
+      const records = [openingRecord(summaries), {kind: RecordKind.entry, group: id, ...entry(2)}]
+      const batches = records.map((record, at) => encodeBatch([record], at + 1, salt))
+      return flipped(segmentHeaderBytes + recordHeaderBytes)(
+        Buffer.concat([bytes.subarray(0, segmentHeaderBytes), ...batches]),
+      )
+    })
+    const opened = await open(disk)
+    expect(await entriesOf(opened, id)).toEqual([entry(1), entry(2)])
+    await opened.log.close()
+  })
 
   it('does not undo the cuts of the segment before it', async () => {
     const {disk} = await damagedAfter(async (log) => {
