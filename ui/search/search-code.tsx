@@ -71,7 +71,10 @@ function expression(filter: Filter | Condition): string {
   }
   const {operator, value} = filter
   const field = filterPath(filter.field)
-  const written = JSON.stringify(value)
+  // That language reads `\n` as the letter n, so control characters stand for themselves.
+  const written = JSON.stringify(value)?.replace(/\\(?:u.{4}|.)/g, (sequence) =>
+    /["\\]$/.test(sequence) ? sequence : JSON.parse(`"${sequence}"`),
+  )
   if (operator === 'NOT IN') return `!(${field} in ${written})`
   return `${field} ${{IN: 'in', 'ONE OF': 'in', '=': '=='}[operator] ?? operator} ${written}`
 }
