@@ -3,7 +3,7 @@ import {counted} from '../../src/admin/messages/message.js'
 import {proposal} from '../../src/admin/session/changes/proposal.js'
 import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import {deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
-import {namesIds} from '../../src/admin/topics/documents/column-match.js'
+import {idColumn} from '../../src/admin/topics/documents/column-match.js'
 import {creationFor} from '../../src/admin/topics/documents/create-for-file.js'
 import {
   type DocumentField,
@@ -359,7 +359,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
 function hasIds({source}: OpenedFile, {usesRowNumbers, map, skip}: ImportOptions): boolean {
   const taken = [...skip, ...map.values()]
   const names = [...map.keys(), ...source.columns.filter((column) => !taken.includes(column))]
-  return usesRowNumbers || names.some(namesIds)
+  return usesRowNumbers || idColumn(names) !== undefined
 }
 
 /** The number of a refused chunk would not tell where it is. */

@@ -6,6 +6,7 @@ export const documentsChinese = {
   '--map {} has no column': '--map {0} 中没有列名',
   '--map has both {} and {}, but a field has one column and a column one field':
     '--map 同时包含 {0} 和 {1}，但字段与列必须一一对应',
+  '--map gives a column two fields, or the ids two columns': '--map 把一列指定给了两个字段，或为 id 指定了两列',
   '--map: there is no column {}': '--map：没有名为 {0} 的列',
   '--map: {} has no field {}': '--map：{0} 没有字段 {1}',
   '--names has {} names, and {} has {} columns': '--names 有 {0} 个名称，而 {1} 有 {2} 列',

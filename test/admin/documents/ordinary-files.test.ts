@@ -64,6 +64,27 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
 
 const documentsOf = async (...of: Parameters<typeof imported>) => (await imported(...of)).documents
 
+test.each([
+  ['@id,id', {_id: 'b', id_2: 'a'}],
+  ['ID#,Id', {_id: 'b', ID: 'a'}],
+  ['I.D.,t', {_id: 'a', t: 'b'}],
+])('of the columns %s, the plainest name has the ids', async (header, document) => {
+  expect(await documentsOf('ids.csv', `${header},v\na,b,"[1,2]"\n`)).toEqual([{...document, v: [1, 2]}])
+})
+
+test.each([
+  {id: 'a', _id: 'b'},
+  {a: 'v0', v: 'v'},
+])('--map %j would lose a column, and is refused', async (map) => {
+  const fields = [
+    {name: 'a', type: 'double'},
+    {name: 'v', type: 'vector', dimension: 2},
+  ]
+  await expect(imported('lost.csv', 'a,b,t,v0,v1\n1,2,x y,1,2\n', {map, fields})).rejects.toThrow(
+    '--map gives a column two',
+  )
+})
+
 describe('the same documents', () => {
   const [a, b] = ['"text":"x y","n":1.5,"v":[1,2]', '"text":"z","n":null,"v":[3,4]']
   const csv = (first: string, second: string) => `id,text,n,v\na,x y,1.5,"${first}"\nb,z,n/a,"${second}"\n`

@@ -69,6 +69,7 @@ test.each([
     ['16777217', '3'],
     ['double', 'double'],
   ],
+  [['embTitle'], ['0.1 0.2 0.3'], ['vector']],
   [['vec_ids'], [[16_777_217, 16_777_219]], ['json']],
 ])('the name of %j makes a vector only of what can be one', (columns, cells, types) => {
   expect(typesOf(columns, [cells], null)).toEqual(types)

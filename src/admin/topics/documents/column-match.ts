@@ -44,7 +44,7 @@ export function matchColumns(
         hint: sentence`its fields are ${['_id', ...schema.fields.map((field) => field.name)].join(', ')}`,
       })
     }
-    if (columns.length > 0 && !columns.includes(column) && numbered(columns, column) === null) {
+    if (columns.length > 0 && !columns.includes(column) && numbered(kept, column) === null) {
       throw new CodedError('USAGE', sentence`--map: there is no column ${column}`, {
         hint: sentence`the columns are ${columns.slice(0, shownMax).join(', ')}`,
       })
@@ -52,6 +52,8 @@ export function matchColumns(
     taken.add(use.type === 'id' ? '_id' : name)
     assign(uses, column, use, kept)
   }
+  if (new Set([...uses.values()].map((use) => ('field' in use ? use.field : use.type))).size < map.size)
+    throw new CodedError('USAGE', sentence`--map gives a column two fields, or the ids two columns`)
   const names = fieldNames(columns)
   for (const name of ['_id', ...fields.keys()]) {
     if (taken.has(name)) continue
@@ -109,7 +111,8 @@ function useOf(name: string, fields: ReadonlyMap<string, DocumentField>): Column
 /** The same name, or the same but for case, spaces and punctuation. `id` is the id of a document unless a field has this name. */
 function columnFor(name: string, columns: readonly string[], fields: ReadonlyMap<string, DocumentField>) {
   if (columns.includes(name)) return name
-  const similar = columns.find((column) => plain(column) === plain(name) && !fields.has(column))
+  const free = columns.filter((column) => !fields.has(column))
+  const similar = name === '_id' ? idColumn(free) : free.find((column) => plain(column) === plain(name))
   if (similar !== undefined && (name !== '_id' || !fields.has('id'))) return similar
   const field = fields.get(name)
   if (field?.type !== FieldType.vector) return null
@@ -152,9 +155,10 @@ export function withPaths(columns: readonly string[], map: ImportOptions['map'],
   }
 }
 
-/** Whether a column of this name has the ids, if no better one does. */
-export function namesIds(column: string): boolean {
-  return plain(column) === 'id'
+/** The column that has the ids, unless `--map` names one. */
+export function idColumn(columns: readonly string[]): string | undefined {
+  const named = columns.filter((column) => plain(column) === 'id')
+  return [/^_id$/, /^id$/, /^_?id$/i, /./].flatMap((name) => named.filter((column) => name.test(column)))[0]
 }
 
 function plain(name: string): string {

@@ -9,7 +9,7 @@ import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {FileFormat, Row} from '../../../formats/row-source.js'
 import {elementIn, isNumberCell, standsForNothing} from './cell-value.js'
-import {fieldNames, namesIds, numbered, withPaths} from './column-match.js'
+import {fieldNames, idColumn, numbered, withPaths} from './column-match.js'
 import {columnType, provedSign, type SampledColumn} from './column-type.js'
 import type {ImportOptions} from './import-options.js'
 import {isShortened, withNumbers, writtenVector} from './written-list.js'
@@ -56,7 +56,8 @@ const replicasMax = 3
 /** Unless their name says so, fewer numbers than this are not a second vector, and fewer numbered columns are none at all. */
 const unnamedDimensionMin = 32
 const integerColumnsMin = 128
-const vectorName = /vec|(?<![a-z])embs?(?![a-z])|embed|^(?:v|values|features)$/i
+const vectorName = /vec|(?<![a-z])emb[sd]?(?![a-z])|embed|^(?:v|values|features)$/i
+const namesVector = (name: string) => vectorName.test(name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'))
 const elementName = /^(?:[defx]|dim|feat|feature|)$/i
 /** Up to here, a 32-bit float holds every integer. */
 const floatIntegerMax = 2 ** 24
@@ -80,7 +81,7 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
     const {name, cells, hasGaps} = column
     const list = lists[at] ?? []
     const length = list[0]?.length ?? 0
-    if (length > 0 && (vectorName.test(name) || length >= Math.min(longest, unnamedDimensionMin))) {
+    if (length > 0 && (namesVector(name) || length >= Math.min(longest, unnamedDimensionMin))) {
       return {...vectorField(name, list), ...(hasGaps ? {nullable: true} : {})}
     }
     const isSearched = input.searched?.includes(name) === true
@@ -156,8 +157,7 @@ function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: Pr
     const sample = rows.map((cells) => positions.map((at) => elementIn(cells[at], ',') ?? Number.NaN))
     const whole = sample.filter((vector) => !vector.some(Number.isNaN))
     const isNamed =
-      mapped.has(stem) ||
-      ((vectorName.test(stem) || elementName.test(stem)) && parts.length >= (stem.length === 1 ? 4 : 2))
+      mapped.has(stem) || ((namesVector(stem) || elementName.test(stem)) && parts.length >= (stem.length === 1 ? 4 : 2))
     if (whole.length * 2 <= sample.length || parts.length < (isNamed ? 2 : unnamedDimensionMin)) return []
     if (!mapped.has(stem) && !isMatrix(whole, isNamed ? 2 : integerColumnsMin)) return []
     for (const part of parts) elements.add(part)
@@ -165,11 +165,7 @@ function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: Pr
   })
   const names = fieldNames(columns)
   const given = kept.map((column) => mapped.get(column) ?? column)
-  const idName =
-    ['_id', 'id'].find((name) => map.has(name)) ??
-    given.find((name) => name === '_id') ??
-    given.find((name) => name === 'id') ??
-    given.find(namesIds)
+  const idName = ['_id', 'id'].find((name) => map.has(name)) ?? idColumn(given)
   const sampled = columns.flatMap((column, at) => {
     const isId = mapped.has(column) ? /^_?id$/.test(mapped.get(column) ?? '') : column === idName
     if (isId || !kept.includes(column) || elements.has(column)) return []
@@ -194,7 +190,7 @@ function vectorsIn({name, column, cells: all}: SampledColumn & {column: string},
       },
     )
   }
-  const isNamed = vectorName.test(name)
+  const isNamed = namesVector(name)
   const lists = cells.map((cell) => numbersIn(cell, isNamed)).filter((list) => list !== null)
   const dimension = usualLength(lists)
   const usual = lists.filter(({length}) => length === dimension)
