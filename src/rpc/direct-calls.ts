@@ -6,8 +6,7 @@
  */
 import type {Env} from '../env/env.js'
 import type {NodePlace} from '../env/net/introduction.js'
-import {CodedError, isUnforeseen, toCodedError} from '../errors/coded-error.js'
-import {CallContext} from './call-context.js'
+import {CallContext, reportHandlerFailure} from './call-context.js'
 import {canceled} from './link.js'
 import type {PsCaller, PsCallOptions, PsHandlers, PsMethod, PsRequest, PsResponse} from './ps-api.js'
 
@@ -48,13 +47,12 @@ export class DirectCalls implements PsCaller {
   ): Promise<PsResponse<M>> {
     if (signal?.aborted) throw canceled(method, 'rejected', signal.reason)
     const context = new CallContext(this.env.clock, timeoutMs)
-    const abandon = () => context.abort(new CodedError('CANCELED', 'the client cancelled the call'))
+    const abandon = () => context.cancel()
     signal?.addEventListener('abort', abandon, {once: true})
     try {
       return await handlers[method](request, context)
     } catch (thrown) {
-      if (isUnforeseen(thrown)) this.env.log.error('rpc.handler.failed', {error: thrown})
-      throw toCodedError(thrown)
+      throw reportHandlerFailure(this.env.log, thrown)
     } finally {
       context.finish()
       signal?.removeEventListener('abort', abandon)

@@ -5,9 +5,9 @@ import type {Env} from '../env/env.js'
 import {type Connection, type ConnectionEvents, outgoingBytesMax} from '../env/net/connection.js'
 import {type Frame, FrameKind, frameBytesMax, frameHeaderBytes} from '../env/net/frame.js'
 import {InFlight} from '../env/tasks/in-flight.js'
-import {CodedError, isUnforeseen, toCodedError} from '../errors/coded-error.js'
+import {CodedError} from '../errors/coded-error.js'
 import {answerToWire} from './answer-codec.js'
-import {CallContext} from './call-context.js'
+import {CallContext, reportHandlerFailure} from './call-context.js'
 import {decodeRequest, encodeBody, encodeError, type RequestMessage} from './message.js'
 
 /** Every function of this object is a method, and is called with the decoded request. */
@@ -44,8 +44,7 @@ export class RpcSession implements ConnectionEvents {
 
   frame({id, kind, payload}: Frame): void {
     if (kind === FrameKind.request) void this.#answer(id, payload)
-    else if (kind === FrameKind.cancel)
-      this.#calls.get(id)?.abort(new CodedError('CANCELED', 'the client cancelled the call'))
+    else if (kind === FrameKind.cancel) this.#calls.get(id)?.cancel()
     else if (kind !== FrameKind.ping)
       this.connection.destroy(new CodedError('RPC_PARAM_ERROR', `unknown frame type ${kind}`))
   }
@@ -62,8 +61,7 @@ export class RpcSession implements ConnectionEvents {
       if (answer.length + frameHeaderBytes > frameBytesMax) throw answerTooLong(request.method, answer.length)
       this.connection.send(id, FrameKind.response, answer)
     } catch (thrown) {
-      if (isUnforeseen(thrown)) this.host.env.log.error('rpc.handler.failed', {error: thrown})
-      this.#fail(id, toCodedError(thrown))
+      this.#fail(id, reportHandlerFailure(this.host.env.log, thrown))
     } finally {
       context?.finish()
       this.#calls.take(id)
