@@ -26,20 +26,17 @@ export interface RpcClientOptions {
   readonly tls?: TlsDialOptions | undefined
 }
 
-export const inFlightMaxDefault = 2_000
-export const connectTimeoutMsDefault = 3_000
+const defaults = {inFlightMax: 2_000, connectTimeoutMs: 3_000}
 
 export class RpcClient implements PsCaller {
-  readonly #env: DialEnv
-  readonly #options: RpcClientOptions
   /** By node and address. */
   readonly #peers = new Map<string, Peer>()
   #stopped = false
 
-  constructor(env: DialEnv, options: RpcClientOptions) {
-    this.#env = env
-    this.#options = options
-  }
+  constructor(
+    private readonly env: DialEnv,
+    private readonly options: RpcClientOptions,
+  ) {}
 
   async call<M extends PsMethod>(
     address: NodePlace,
@@ -55,7 +52,7 @@ export class RpcClient implements PsCaller {
   /** Opens a connection to any port of a server, those of raft too, and closes it again. Errors: those of `dial`. */
   async probe(address: NodePlace, connectTimeoutMs: number): Promise<void> {
     const ignored = {frame: () => {}, closed: () => {}}
-    const {connection} = await dial(this.#env, address, {...this.#options, connectTimeoutMs}, ignored)
+    const {connection} = await dial(this.env, address, {...this.options, connectTimeoutMs}, ignored)
     connection.destroy()
   }
 
@@ -70,11 +67,7 @@ export class RpcClient implements PsCaller {
     const key = `${node}@${host}:${port}`
     const known = this.#peers.get(key)
     if (known !== undefined) return known
-    const peer = new Peer(
-      this.#env,
-      {host, port, node},
-      {inFlightMax: inFlightMaxDefault, connectTimeoutMs: connectTimeoutMsDefault, ...this.#options},
-    )
+    const peer = new Peer(this.env, {host, port, node}, {...defaults, ...this.options})
     this.#peers.set(key, peer)
     return peer
   }

@@ -20,14 +20,14 @@ const packr = new Packr({useRecords: false, int64AsType: 'bigint', useBigIntExte
 const keptBytesMax = 1024 * 1024
 const firstBytes = 64 * 1024
 
-function pack(message: unknown): Buffer {
-  const packed = packr.pack(message)
+export function encodeBody(body: unknown): Buffer {
+  const packed = packr.pack(body)
   if (packed.length > keptBytesMax) packr.useBuffer(Buffer.allocUnsafeSlow(firstBytes))
   return packed
 }
 
 export function encodeRequest({method, timeoutMs, body}: RequestMessage): Buffer {
-  return pack([method, timeoutMs, body])
+  return encodeBody([method, timeoutMs, body])
 }
 
 /** Throws RPC_PARAM_ERROR. */
@@ -40,10 +40,6 @@ export function decodeRequest(payload: Buffer): RequestMessage {
     }
   }
   throw new CodedError('RPC_PARAM_ERROR', 'invalid request: expected [method, timeoutMs, body]')
-}
-
-export function encodeBody(body: unknown): Buffer {
-  return pack(body)
 }
 
 /** Throws RPC_PARAM_ERROR. */

@@ -17,9 +17,6 @@ export interface PeerOptions extends DialOptions {
 }
 
 export class Peer {
-  readonly #env: DialEnv
-  readonly #address: NodePlace
-  readonly #options: PeerOptions
   #inFlight = 0
   #link: Link | null = null
   #dialing: Promise<Link> | null = null
@@ -28,24 +25,24 @@ export class Peer {
   #retryAtMs = 0
   #closed = false
 
-  constructor(env: DialEnv, address: NodePlace, options: PeerOptions) {
-    this.#env = env
-    this.#address = address
-    this.#options = options
-  }
+  constructor(
+    private readonly env: DialEnv,
+    private readonly address: NodePlace,
+    private readonly options: PeerOptions,
+  ) {}
 
   async call(method: string, body: unknown, options: PsCallOptions): Promise<unknown> {
     if (options.signal?.aborted) throw canceled(method, 'rejected', options.signal.reason)
-    if (this.#inFlight >= this.#options.inFlightMax)
-      throw notSent(this.#address, `too many calls: ${this.#inFlight} are already running`)
+    if (this.#inFlight >= this.options.inFlightMax)
+      throw notSent(this.address, `too many calls: ${this.#inFlight} are already running`)
     this.#inFlight += 1
     try {
       if (this.#link !== null) return await this.#link.request(method, body, options)
       // A ping asks how the server is now: a master places no replica on one that fails it.
       if (method === 'ping') this.#retryAtMs = 0
-      const startMs = this.#env.clock.nowMs()
+      const startMs = this.env.clock.nowMs()
       const link = await this.#whileWaiting(this.#dial(), method, options)
-      const timeoutMs = options.timeoutMs - (this.#env.clock.nowMs() - startMs)
+      const timeoutMs = options.timeoutMs - (this.env.clock.nowMs() - startMs)
       return await link.request(method, body, {...options, timeoutMs})
     } finally {
       this.#inFlight -= 1
@@ -66,15 +63,15 @@ export class Peer {
   }
 
   async #connect(): Promise<Link> {
-    const {clock, random} = this.#env
+    const {clock, random} = this.env
     if (this.#lastFailure !== null && clock.nowMs() < this.#retryAtMs) throw this.#lastFailure
     try {
-      const link = await Link.open(this.#env, this.#address, this.#options, (closed) => {
+      const link = await Link.open(this.env, this.address, this.options, (closed) => {
         if (this.#link === closed) this.#link = null
       })
       if (this.#closed) {
         link.close()
-        throw notSent(this.#address, 'the connection to the servers is closed')
+        throw notSent(this.address, 'the connection to the servers is closed')
       }
       this.#link = link
       this.#lastFailure = null
@@ -92,7 +89,7 @@ export class Peer {
   /** Waits for a connection, but no longer than the call itself may take. */
   #whileWaiting(link: Promise<Link>, method: string, {timeoutMs, signal}: PsCallOptions): Promise<Link> {
     return new Promise((resolve, reject) => {
-      const timer = this.#env.clock.after(timeoutMs, () => reject(timedOut(method, timeoutMs, 'rejected')))
+      const timer = this.env.clock.after(timeoutMs, () => reject(timedOut(method, timeoutMs, 'rejected')))
       const onAbort = (): void => reject(canceled(method, 'rejected', signal?.reason))
       signal?.addEventListener('abort', onAbort, {once: true})
       link.then(resolve, reject).finally(() => {

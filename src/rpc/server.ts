@@ -29,9 +29,6 @@ const drainTimeoutMs = 5_000
 const closeTimeoutMs = 1_000
 
 export class RpcServer {
-  readonly #env: Pick<Env, 'clock' | 'random' | 'network' | 'log'>
-  readonly #options: RpcServerOptions
-  readonly #host: SessionHost
   readonly #sessions = new Set<RpcSession>()
   readonly #listener: Listener
   #inFlight = 0
@@ -39,10 +36,11 @@ export class RpcServer {
   /** Called whenever a request or a connection has ended. */
   #onEnded: () => void = () => {}
 
-  constructor(env: Pick<Env, 'clock' | 'random' | 'network' | 'log'>, options: RpcServerOptions) {
-    this.#env = env
-    this.#options = options
-    this.#host = {
+  constructor(
+    private readonly env: Pick<Env, 'clock' | 'random' | 'network' | 'log'>,
+    private readonly options: RpcServerOptions,
+  ) {
+    const sessionHost: SessionHost = {
       env,
       handlers: options.handlers,
       inFlightMax: options.inFlightPerConnectionMax ?? inFlightPerConnectionMaxDefault,
@@ -59,7 +57,7 @@ export class RpcServer {
     const {host, port, introduction, authKey, secondAuthKey, tls} = options
     const settings = {address: {host, port}, introduction, authKey, secondAuthKey, tls, protocol: 'rpc'}
     this.#listener = new Listener(env, settings, (connection) => {
-      const session = new RpcSession(connection, this.#host)
+      const session = new RpcSession(connection, sessionHost)
       this.#sessions.add(session)
       return session
     })
@@ -87,7 +85,7 @@ export class RpcServer {
 
   #admit(): string | null {
     if (this.#stopping !== null) return 'the server is stopping'
-    const max = this.#options.inFlightMax ?? inFlightMaxDefault
+    const max = this.options.inFlightMax ?? inFlightMaxDefault
     if (this.#inFlight >= max) return `too many calls: ${this.#inFlight} are already running`
     this.#inFlight += 1
     return null
@@ -95,7 +93,7 @@ export class RpcServer {
 
   #whenDone(done: () => boolean, timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.#env.clock.after(timeoutMs, resolve)
+      const timer = this.env.clock.after(timeoutMs, resolve)
       this.#onEnded = () => {
         if (!done()) return
         timer.cancel()
