@@ -2,8 +2,9 @@
  * Documents in an answer are sent as one block of bytes (`document-codec.ts`). They are encoded and decoded here, at the
  * two ends of a connection, so an answer that stays in its process is never encoded.
  */
+import type {Hit} from '../engine/engine.js'
 import type {StoredDocument} from '../entity/document.js'
-import {decodeHits, decodeStored, encodeHits, encodeStored, type WireHit} from './document-codec.js'
+import {decodeHits, decodeStored, encodeHits, encodeStored} from './document-codec.js'
 import type {PsMethod} from './ps-api.js'
 
 type Answer = Readonly<Record<string, unknown>>
@@ -22,7 +23,7 @@ const withHits: PsMethod = 'search'
 export function answerToWire(method: string, answer: unknown): unknown {
   if (method === withHits) {
     const {hits, ...others} = answer as Answer
-    return {hits: encodeHits(hits as readonly (readonly WireHit[])[]), ...others}
+    return {hits: encodeHits(hits as readonly (readonly Hit[])[]), ...others}
   }
   if (!withDocuments.has(method)) return answer
   const {documents, ...others} = answer as Answer

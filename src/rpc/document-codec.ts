@@ -14,16 +14,11 @@
  * All integers and floats are little-endian, as are the machines that Node runs on. A row names the fields that it has,
  * because the rows of one batch may differ (partial updates). The same documents always give the same bytes.
  */
+import type {Hit} from '../engine/engine.js'
 import type {Document, FieldValue, StoredDocument} from '../entity/document.js'
 import {assert} from '../errors/assert.js'
 import {CodedError} from '../errors/coded-error.js'
 import {ByteReader, ByteWriter} from './bytes.js'
-
-/** The same as in `engine.ts`. */
-export interface WireHit {
-  readonly document: StoredDocument
-  readonly score: number
-}
 
 const version = 1
 const Shape = {documents: 1, stored: 2, hits: 3} as const
@@ -57,7 +52,7 @@ export function encodeStored(documents: readonly StoredDocument[]): Uint8Array {
   return batch.finish(Shape.stored, documents.length)
 }
 
-export function encodeHits(hits: readonly (readonly WireHit[])[]): Uint8Array {
+export function encodeHits(hits: readonly (readonly Hit[])[]): Uint8Array {
   const batch = new BatchWriter()
   let rows = 0
   batch.rows.u32(hits.length)
@@ -99,7 +94,7 @@ export function decodeStored(bytes: Uint8Array): StoredDocument[] {
 }
 
 /** Vectors and errors are as in `decodeDocuments`. */
-export function decodeHits(bytes: Uint8Array): WireHit[][] {
+export function decodeHits(bytes: Uint8Array): Hit[][] {
   return decoding(() => {
     const batch = new BatchReader(bytes, Shape.hits)
     const counts = batch.reader.many(batch.reader.u32(), () => batch.reader.u32())

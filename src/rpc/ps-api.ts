@@ -14,7 +14,7 @@ import type {BackedUpSpace} from '../backup/backup-layout.js'
 import type {Period, ShippedPosition} from '../backup/log/log-index.js'
 import type {LogReplay} from '../backup/log/restore-point.js'
 import type {ValueInForce} from '../config/in-force.js'
-import type {FacetQuery, SortedQuery} from '../engine/engine.js'
+import type {FacetQuery, Hit, SortedQuery} from '../engine/engine.js'
 import type {TextMatch, TextStatistics} from '../engine/text/text-score.js'
 import type {BackupStorage, PartitionSummary} from '../entity/backup.js'
 import type {Filter, StoredDocument} from '../entity/document.js'
@@ -43,7 +43,6 @@ import type {CodedError} from '../errors/coded-error.js'
 import type {HighestIds} from '../meta/highest-ids.js'
 import type {JoinPoint} from '../raft/join-point.js'
 import type {MemberChange, Membership} from '../raft/membership.js'
-import type {WireHit} from './document-codec.js'
 import type {
   Explained,
   ItemResult,
@@ -59,6 +58,8 @@ import type {
 
 /** The longest profile of a server. */
 export const profileMsMax = 60_000
+
+type Empty = Record<string, never>
 
 export interface PsApi {
   /** `clockMs` is the wall-clock time of the server, and `replacesPartitions` says that it can follow a change of the
@@ -82,39 +83,39 @@ export interface PsApi {
   /**
    * About the process of the server, as are the next five. METHOD_NOT_IMPLEMENT if the server was not given its process.
    */
-  processFacts: {request: Record<string, never>; response: ProcessFacts}
+  processFacts: {request: Empty; response: ProcessFacts}
   setLogLevel: {request: {level: LogLevel}; response: ProcessFacts}
   logPart: {request: {position: LogPosition | null; filter: LogFilter}; response: LogPart}
   /** Answers when the profile is written, after at most `profileMsMax`. */
   profile: {request: {kind: ProfileKind; ms: number}; response: {file: string; bytes: number}}
   /** Stops the process as a SIGTERM does. The answer comes before the stop begins. */
-  stopProcess: {request: Record<string, never>; response: Record<string, never>}
+  stopProcess: {request: Empty; response: Empty}
   /** The settings that the server runs with. */
-  configuration: {request: Record<string, never>; response: {values: readonly ValueInForce[]}}
+  configuration: {request: Empty; response: {values: readonly ValueInForce[]}}
 
   /** The calls for documents that run now, the oldest first; or the newest ones that were slow. */
   requestRecords: {request: {which: 'running' | 'slow'}; response: {requests: readonly RequestRecord[]}}
   /** Ends a call at once. The answer has its record, or none if the server does not have it. */
   cancelRequest: {request: {id: string}; response: {requests: readonly RequestRecord[]}}
-  requestRates: {request: Record<string, never>; response: RequestRates}
+  requestRates: {request: Empty; response: RequestRates}
 
-  createPartition: {request: {partitionId: PartitionId; space: Space}; response: Record<string, never>}
+  createPartition: {request: {partitionId: PartitionId; space: Space}; response: Empty}
   /**
    * Removes the partition and its data. It is no error if the node does not have the partition. Without an `owner`, the
    * metadata must list the replica as removed. `isUnused`: the metadata says that the partition has never served, so a
    * replica with documents goes into quarantine instead.
    */
-  deletePartition: {request: {partitionId: PartitionId; isUnused?: boolean}; response: Record<string, never>}
+  deletePartition: {request: {partitionId: PartitionId; isUnused?: boolean}; response: Empty}
   /**
    * With `keptUntil`, in seconds since the epoch: closes the replica of a deleted space and keeps it in quarantine. Without
    * it: brings the replica back and opens it. It is no error if the node does not have it.
    */
   shelveReplica: {
     request: {partitionId: PartitionId; space: Space; keptUntil?: number}
-    response: Record<string, never>
+    response: Empty
   }
   /** The partitions that have files, also in quarantine, on a disk that is nearly full. */
-  onFullDisks: {request: Record<string, never>; response: {partitionIds: readonly PartitionId[]}}
+  onFullDisks: {request: Empty; response: {partitionIds: readonly PartitionId[]}}
   /** PARTITION_NOT_EXIST if the node has no replica. */
   replicaReport: {request: {partitionId: PartitionId}; response: ReplicaReport}
   /**
@@ -124,7 +125,7 @@ export interface PsApi {
    */
   joinPartition: {
     request: {partitionId: PartitionId; space: Space; voters: readonly NodeId[]; change: number; joinPoint?: JoinPoint}
-    response: Record<string, never>
+    response: Empty
   }
   /**
    * Proposes a change of the membership `from`; several changes are made through a joint membership. Answers when the
@@ -132,7 +133,7 @@ export interface PsApi {
    */
   changeMembers: {
     request: {partitionId: PartitionId; from: Membership; changes: readonly MemberChange[]}
-    response: Record<string, never>
+    response: Empty
   }
   /** Transfers leadership to a voter, or to the most advanced one if `to` is null. Answers when another member leads. */
   transferLeadership: {request: {partitionId: PartitionId; to: NodeId | null}; response: {leader: NodeId}}
@@ -145,9 +146,9 @@ export interface PsApi {
     response: {directory: string | null}
   }
   /** All replicas that the node has quarantined. */
-  asideReplicas: {request: Record<string, never>; response: {replicas: readonly QuarantinedReplica[]}}
+  asideReplicas: {request: Empty; response: {replicas: readonly QuarantinedReplica[]}}
   /** Everything in quarantine, with damaged logs, and its size. */
-  quarantine: {request: Record<string, never>; response: {data: readonly QuarantinedData[]}}
+  quarantine: {request: Empty; response: {data: readonly QuarantinedData[]}}
   /** Deletes these directories. PARAM_ERROR if one of them is not in quarantine. */
   clearQuarantine: {request: {directories: readonly string[]}; response: {data: readonly QuarantinedData[]}}
   /**
@@ -164,11 +165,11 @@ export interface PsApi {
    * counts as committed. `space` lists this node as the only one. GUARD_FAILED if the group has a leader.
    */
   leadAlone: {request: {partitionId: PartitionId; space: Space}; response: {documents: number}}
-  diskUsage: {request: Record<string, never>; response: {partitions: readonly PartitionBytes[]}}
-  updatePartition: {request: {partitionId: PartitionId; space: Space}; response: Record<string, never>}
+  diskUsage: {request: Empty; response: {partitions: readonly PartitionBytes[]}}
+  updatePartition: {request: {partitionId: PartitionId; space: Space}; response: Empty}
   changeIndexes: {
     request: {partitionId: PartitionId; space: Space; add: readonly IndexSpec[]; remove: readonly string[]}
-    response: Record<string, never>
+    response: Empty
   }
   /**
    * All partitions of the node if `partitionIds` is empty; then `unopened` names the replicas on disk that are not open.
@@ -178,12 +179,12 @@ export interface PsApi {
     request: {partitionIds: readonly PartitionId[]; detail: boolean; withSymptoms?: true}
     response: {partitions: readonly PartitionInfo[]; unopened?: readonly UnopenedReplica[]; symptoms?: ServerSymptoms}
   }
-  stats: {request: Record<string, never>; response: ServerStats}
+  stats: {request: Empty; response: ServerStats}
   getEngineConfig: {request: {partitionId: PartitionId}; response: SpaceConfig}
-  setEngineConfig: {request: {partitionId: PartitionId; config: SpaceConfig}; response: Record<string, never>}
+  setEngineConfig: {request: {partitionId: PartitionId; config: SpaceConfig}; response: Empty}
   setResourceLimit: {
     request: {partitionIds: readonly PartitionId[]; exhausted: boolean | null}
-    response: Record<string, never>
+    response: Empty
   }
 
   /** `documents`: a batch from `encodeDocuments`. Results are in the order of the batch. */
@@ -269,7 +270,7 @@ export interface PsApi {
   }
   search: {
     request: WireSearch & Explained & ReadMode
-    response: {hits: readonly (readonly WireHit[])[]; report?: SearchReport} & Shown
+    response: {hits: readonly (readonly Hit[])[]; report?: SearchReport} & Shown
   }
   /** The documents whose text fits best, how each of them matches, and what the scores are computed from. */
   searchText: {
@@ -322,7 +323,7 @@ export interface PsApi {
       documents: Uint8Array
       gone: readonly string[]
     }
-    response: Record<string, never>
+    response: Empty
   }
 
   /**
@@ -330,7 +331,7 @@ export interface PsApi {
    */
   digestDocuments: {request: {partitionId: PartitionId; from: number; count: number}; response: RangeDigest}
   /** Replaces the state of a replica by that of one of the `donors`, a majority that contradicts it. Answers when that is done. */
-  rebuildReplica: {request: {partitionId: PartitionId; donors: readonly NodeId[]}; response: Record<string, never>}
+  rebuildReplica: {request: {partitionId: PartitionId; donors: readonly NodeId[]}; response: Empty}
 
   /**
    * Between the servers of a partition: fetches the checkpoint `index` from the server at `from`. Answers when the
@@ -338,7 +339,7 @@ export interface PsApi {
    */
   takeCheckpoint: {
     request: {partitionId: PartitionId; index: number; from: NodePlace}
-    response: Record<string, never>
+    response: Empty
   }
   /**
    * The newest checkpoint that can be fetched from this server, at the entry `atLeast` or a later one. If there is none,
@@ -418,10 +419,10 @@ export interface PsApi {
     response: {replaysLog?: true}
   }
 
-  flush: {request: {partitionId: PartitionId}; response: Record<string, never>}
+  flush: {request: {partitionId: PartitionId}; response: Empty}
   /** Starts to index documents that are not indexed yet, and answers at once. */
-  forceMerge: {request: {partitionId: PartitionId}; response: Record<string, never>}
-  rebuildIndex: {request: {partitionId: PartitionId; dropBeforeRebuild: boolean}; response: Record<string, never>}
+  forceMerge: {request: {partitionId: PartitionId}; response: Empty}
+  rebuildIndex: {request: {partitionId: PartitionId; dropBeforeRebuild: boolean}; response: Empty}
 }
 
 /** What a router adds to its calls, so that a server's records of slow requests fit its own. */
