@@ -10,8 +10,8 @@ import type {Timer} from '../env/clock.js'
 import type {Env} from '../env/env.js'
 import {assert} from '../errors/assert.js'
 import type {RaftMessage} from '../raft/message.js'
+import type {TickSchedule} from './group/core-config.js'
 import type {RaftReplica} from './group/raft-replica.js'
-import type {TickSchedule} from './tick-schedule.js'
 import {type RaftChannel, RaftTransport, type TransportOptions} from './transport/transport.js'
 
 export interface RaftHostOptions extends TransportOptions {
@@ -49,7 +49,9 @@ export class RaftHost {
         // matters.
         this.#members.get(group)?.step(message)
       },
-      unreachable: (node) => this.#unreachable(node),
+      unreachable: (node) => {
+        for (const member of this.#members.values()) member.unreachable(node)
+      },
     })
   }
 
@@ -86,10 +88,6 @@ export class RaftHost {
     this.#isStopped = true
     this.#nextTick?.cancel()
     this.#transport.stop()
-  }
-
-  #unreachable(node: NodeId): void {
-    for (const member of this.#members.values()) member.unreachable(node)
   }
 
   /**

@@ -1,7 +1,14 @@
 import type {NodeId} from '../../entity/ids.js'
 import type {Random} from '../../env/random.js'
 import type {RaftConfig} from '../../raft/config.js'
-import type {TickSchedule} from '../tick-schedule.js'
+
+/** The tick settings that all groups of a node share, so that they send their heartbeats together. */
+export interface TickSchedule {
+  readonly electionTicks: number
+  readonly heartbeatTicks: number
+  /** The number of ticks since the last heartbeats. */
+  phase(): number
+}
 
 const limits = {
   appendBytesMax: 1024 * 1024,

@@ -32,7 +32,7 @@ export interface DriveParts {
 /** What the handling of raft's `Ready` needs of the replica. */
 export interface DriveTarget {
   readonly window: EntryWindow
-  readonly writer: Pick<ReadyWriter, 'write'>
+  readonly writer: ReadyWriter
   readonly barriers: ReadBarriers
   readonly memberships: MembershipHistory
   readonly applier: Pick<Applier<unknown>, 'apply'>

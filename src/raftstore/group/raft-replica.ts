@@ -28,10 +28,9 @@ import type {RaftRole, Ready, SoftState} from '../../raft/ready.js'
 import type {RaftReport} from '../../raft/status.js'
 import type {GroupLog} from '../log.js'
 import type {AppliedState, Leadership, StateMachine} from '../state-machine.js'
-import type {TickSchedule} from '../tick-schedule.js'
 import {Applier} from './applier.js'
 import {CatchUp} from './catch-up.js'
-import {coreConfig} from './core-config.js'
+import {coreConfig, type TickSchedule} from './core-config.js'
 import {Drive, type DriveParts} from './drive.js'
 import {EntryWindow} from './entry-window.js'
 import {LeadershipFeed} from './leadership-feed.js'
@@ -270,7 +269,7 @@ export class RaftReplica<Result> {
     await failpoints.hit('membership.propose.before')
     const proposed = this.#running().proposeMembership(change)
     if (!proposed.isAccepted && this.#writer.isFull) {
-      const detail = `${this.#name}: the disk of node ${this.report().id} is full, so its log cannot take the change; free some space there`
+      const detail = `${this.#name}: the disk of node ${this.parts.node} is full, so its log cannot take the change; free some space there`
       throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true})
     }
     if (!proposed.isAccepted) throw this.#refusal(proposed.reason)

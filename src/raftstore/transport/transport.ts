@@ -126,7 +126,7 @@ export class RaftTransport {
         cluster,
         connectTimeoutMs,
         introduction: {cluster, node},
-        ...(tls === undefined ? {} : {tls: tls.dial}),
+        tls: tls?.dial,
         address: () => resolve(id)?.[channel] ?? null,
         lost: () => this.events.unreachable(id),
         isPeerInUse: () => this.env.clock.nowMs() - peer.sentAtMs < inUseMs,

@@ -161,11 +161,11 @@ function decodeEntry(value: unknown): Entry {
   }
 }
 
-export function encodeSnapshot({index, term, membership}: SnapshotMeta): readonly unknown[] {
+function encodeSnapshot({index, term, membership}: SnapshotMeta): readonly unknown[] {
   return [index, term, ...encodeMembership(membership)]
 }
 
-export function decodeSnapshot([index, term, ...membership]: readonly unknown[]): SnapshotMeta {
+function decodeSnapshot([index, term, ...membership]: readonly unknown[]): SnapshotMeta {
   return {index: integer(index), term: integer(term), membership: decodeMembership(membership)}
 }
 
