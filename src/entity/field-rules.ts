@@ -2,7 +2,7 @@
 import {type FieldSpec, FieldType, fieldTypeByName, fieldTypeOf, type IndexSpec, isScalarIndexType} from './field.js'
 import {indexFitFault} from './index-fit.js'
 import {indexFault, textFault} from './index-rules.js'
-import {asText, isObject} from './json.js'
+import {asText, isAbsent, isGiven, isObject, type JsonObject} from './json.js'
 import {limits} from './limits.js'
 
 const {max: dimensionMax} = limits.dimension
@@ -55,7 +55,7 @@ function countFault(fields: readonly FieldSpec[]): string | null {
   return scalars > scalarFieldsMax ? `${scalars} scalar fields, but a space has at most ${scalarFieldsMax}` : null
 }
 
-function fieldFault(field: Readonly<Record<string, unknown>>, position: number): string | null {
+function fieldFault(field: JsonObject, position: number): string | null {
   const {name, type, index} = field
   if (typeof name !== 'string' || name === '') return `fields[${position}] name can not be empty`
   if (reservedNames.includes(name)) return `field name [${name}] is reserved`
@@ -68,7 +68,7 @@ function fieldFault(field: Readonly<Record<string, unknown>>, position: number):
   if (isGiven(dynamic) && typeof dynamic !== 'boolean') return `field [${name}] dynamic should be true or false`
   if (dynamic === true && fieldType !== FieldType.json) return `field [${name}] can not be dynamic: only type json can`
   const fault = fieldType === FieldType.vector ? vectorFault(field, name) : scalarFault(field, name, fieldType)
-  if (fault !== null || index === undefined || index === null) return fault
+  if (fault !== null || isAbsent(index)) return fault
   if (!isObject(index)) return `field [${name}] index should be an object`
   const indexType = asText(index.type)
   return (
@@ -91,7 +91,7 @@ function inlineIndexFault(name: string, fieldType: FieldType, indexType: string)
   return null
 }
 
-function vectorFault(field: Readonly<Record<string, unknown>>, name: string): string | null {
+function vectorFault(field: JsonObject, name: string): string | null {
   const {dimension, store_type, store_param, format} = field
   if (typeof dimension !== 'number' || !Number.isInteger(dimension) || dimension <= 0) {
     return `vector field [${name}] dimension should be an integer larger than 0`
@@ -108,15 +108,10 @@ function vectorFault(field: Readonly<Record<string, unknown>>, name: string): st
   return null
 }
 
-function scalarFault(field: Readonly<Record<string, unknown>>, name: string, fieldType: FieldType): string | null {
+function scalarFault(field: JsonObject, name: string, fieldType: FieldType): string | null {
   const typeName = fieldTypeNames[fieldType]
   if (isGiven(field.dimension) && field.dimension !== 0) return `type:[${typeName}] can not set dimension`
   if (!isGiven(field.format)) return null
   if (fieldType !== FieldType.date) return `type:[${typeName}] can not set format`
   return typeof field.format === 'string' ? null : `field [${name}] format should be a string`
-}
-
-/** Vearch treats an absent value, null and the empty string alike. */
-function isGiven(value: unknown): boolean {
-  return value !== undefined && value !== null && value !== ''
 }

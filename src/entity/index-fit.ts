@@ -3,16 +3,14 @@
  * and whether the index fits the dimension and the `store_type` of its field.
  */
 import type {FieldSpec, IndexSpec} from './field.js'
-import {asText, isObject} from './json.js'
-
-type Params = Readonly<Record<string, unknown>>
+import {asText, isAbsent, isObject, type JsonObject} from './json.js'
 
 /** Returns why the engine would not create the index for this vector field, or null. */
 export function indexFitFault(
   {type, params: given}: Pick<IndexSpec, 'type' | 'params'>,
   field: Pick<FieldSpec, 'name' | 'dimension' | 'store_type'>,
 ): string | null {
-  const params: Params = isObject(given) ? given : {}
+  const params: JsonObject = isObject(given) ? given : {}
   const fault = storeFault(type, field.store_type) ?? paramsFault(type, params, field.dimension ?? 0)
   return fault === null ? null : `field[${field.name}] ${fault}`
 }
@@ -27,7 +25,7 @@ function storeFault(type: string, store: unknown): string | null {
   return null
 }
 
-function paramsFault(type: string, params: Params, dimension: number): string | null {
+function paramsFault(type: string, params: JsonObject, dimension: number): string | null {
   if (type === 'BINARYIVF') {
     return dimension % 8 === 0 ? null : `BINARYIVF dimension:[${dimension}] counts bits, and should be a multiple of 8`
   }
@@ -51,17 +49,17 @@ function paramsFault(type: string, params: Params, dimension: number): string | 
 const bucketKeys = ['bucket_init_size', 'bucket_max_size']
 
 /** The coarse quantiser may be a graph with parameters of its own. */
-function graph({hnsw}: Params): string | null {
+function graph({hnsw}: JsonObject): string | null {
   return isObject(hnsw) ? belowDefault(hnsw, ['nlinks', 'efConstruction', 'efSearch']) : null
 }
 
 /** An absent value, 0 and -1 mean half the dimension. */
-function subvectors({nsubvector}: Params, dimension: number): number {
+function subvectors({nsubvector}: JsonObject, dimension: number): number {
   const given = typeof nsubvector === 'number' ? nsubvector : 0
   return given > 0 ? given : Math.max(1, Math.floor(dimension / 2))
 }
 
-function rotationFault({opq}: Params, dimension: number): string | null {
+function rotationFault({opq}: JsonObject, dimension: number): string | null {
   if (!isObject(opq)) return null
   const given = opq.nsubvector
   return typeof given === 'number' && given > 0 ? divisionFault('opq nsubvector', given, dimension) : null
@@ -72,19 +70,19 @@ function divisionFault(name: string, parts: number, dimension: number): string |
   return `Dimension [${dimension}] cannot divide by ${name} [${parts}]: choose a divisor of the dimension`
 }
 
-function outside(params: Params, key: string, min: number, max: number): string | null {
+function outside(params: JsonObject, key: string, min: number, max: number): string | null {
   const value = params[key]
-  if (value === undefined || value === null) return null
+  if (isAbsent(value)) return null
   return isWhole(value) && value >= min && value <= max
     ? null
     : `invalid ${key} =${asText(value)} should be integer in [${min}, ${max}]`
 }
 
 /** -1, 0 and an absent value mean the default. */
-function belowDefault(params: Params, keys: readonly string[]): string | null {
+function belowDefault(params: JsonObject, keys: readonly string[]): string | null {
   for (const key of keys) {
     const value = params[key]
-    if (value === undefined || value === null) continue
+    if (isAbsent(value)) continue
     if (!isWhole(value) || value < -1) return `invalid ${key} =${asText(value)} should be a positive integer`
   }
   return null

@@ -10,7 +10,7 @@ import {
   scalarIndexTypes,
 } from './field.js'
 import {indexFitFault} from './index-fit.js'
-import {asText, isObject} from './json.js'
+import {asText, isAbsent, isGiven, isObject, type JsonObject} from './json.js'
 import {limits} from './limits.js'
 
 /**
@@ -25,22 +25,20 @@ const trainingMin = 256
 /** The smallest number of vectors that a centroid is trained from. */
 const trainingPerCentroid = 39
 
-type Params = Readonly<Record<string, unknown>>
-
 /** Returns why the index itself is not allowed, whatever its field is, or null. */
-export function indexFault(index: Readonly<Record<string, unknown>>): string | null {
+export function indexFault(index: JsonObject): string | null {
   const {name, type, params} = index
   if (name !== undefined && typeof name !== 'string') return 'index name should be a string'
-  if (type === undefined || type === null || type === '') return 'index type is null'
+  if (!isGiven(type)) return 'index type is null'
   if (typeof type !== 'string' || ![...vectorIndexTypes, ...scalarIndexTypes].includes(type)) {
     return `index type not support: ${asText(type)}`
   }
-  if (params === undefined || params === null) return null
+  if (isAbsent(params)) return null
   if (!isObject(params)) return 'index params should be an object'
   return paramsFault(type, params)
 }
 
-function paramsFault(type: string, params: Params): string | null {
+function paramsFault(type: string, params: JsonObject): string | null {
   const metric = params.metric_type ?? ''
   if (typeof metric !== 'string' || !metrics.includes(metric)) {
     return `index params metric_type not support: ${asText(metric)}, should be L2 or InnerProduct or Cosine`
@@ -54,7 +52,7 @@ function paramsFault(type: string, params: Params): string | null {
   return ivfTypes.includes(type) ? ivfFault(type, params) : null
 }
 
-function ivfFault(type: string, params: Params): string | null {
+function ivfFault(type: string, params: JsonObject): string | null {
   const fault =
     rangeFault(params, 'ncentroids', 1, ncentroidsMax) ??
     integerFault(params, 'training_threshold') ??
@@ -73,7 +71,7 @@ function ivfFault(type: string, params: Params): string | null {
 }
 
 /** Zero or an absent value means the engine's default. */
-function rangeFault(params: Params, key: string, min: number, max: number): string | null {
+function rangeFault(params: JsonObject, key: string, min: number, max: number): string | null {
   const fault = integerFault(params, key)
   if (fault !== null) return fault
   const value = Number(params[key] ?? 0)
@@ -82,9 +80,8 @@ function rangeFault(params: Params, key: string, min: number, max: number): stri
     : `index params ${key}:${value} should in [${min}, ${max}]`
 }
 
-function integerFault(params: Params, key: string): string | null {
-  const value = params[key] ?? 0
-  return typeof value === 'number' && Number.isInteger(value) ? null : `index params ${key} should be an integer`
+function integerFault(params: JsonObject, key: string): string | null {
+  return Number.isInteger(params[key] ?? 0) ? null : `index params ${key} should be an integer`
 }
 
 /**
@@ -92,11 +89,11 @@ function integerFault(params: Params, key: string): string | null {
  * `IndexSpec[]`. The first `existing` of them are in use, maybe since a version that allowed more.
  */
 export function indexesFault(fields: readonly FieldSpec[], indexes: unknown, existing = 0): string | null {
-  if (indexes === undefined || indexes === null) return numberFault(inlineIndexes(fields), 0)
+  if (isAbsent(indexes)) return numberFault(inlineIndexes(fields), 0)
   if (!Array.isArray(indexes)) return 'indexes should be a list'
   const fieldByName = new Map(fields.map((field) => [field.name, field]))
   const names = new Set(inlineIndexes(fields).map(({name}) => name))
-  const singles = new Set(fields.flatMap(({name, index}) => (hasIndex(index) ? singleKey(index.type, name) : [])))
+  const singles = new Set(fields.flatMap(({name, index}) => (isAbsent(index) ? [] : singleKey(index.type, name))))
   const composites = new Set<string>()
   for (const [position, index] of indexes.entries()) {
     const at = `indexes[${position}]`
@@ -137,14 +134,10 @@ function singleKey(type: unknown, field: string): string {
   return type === 'FTS' ? `FTS ${field}` : field
 }
 
-function targetFault(
-  index: Readonly<Record<string, unknown>>,
-  fieldByName: ReadonlyMap<string, FieldSpec>,
-): string | null {
+function targetFault(index: JsonObject, fieldByName: ReadonlyMap<string, FieldSpec>): string | null {
   const {type, field_name, field_names} = index
-  const named = field_name !== undefined && field_name !== null && field_name !== ''
-  const listed =
-    field_names !== undefined && field_names !== null && !(Array.isArray(field_names) && field_names.length === 0)
+  const named = isGiven(field_name)
+  const listed = !isAbsent(field_names) && !(Array.isArray(field_names) && field_names.length === 0)
   if (type === 'COMPOSITE')
     return named ? 'COMPOSITE takes field_names, not field_name' : compositeFault(field_names, fieldByName)
   if (!named) return 'requires field_name to be set'
@@ -167,10 +160,7 @@ export function textFault(type: string, field: FieldSpec): string | null {
   return `field[${field.name}] is not a string field, an index FTS is not allowed`
 }
 
-function fitFault(
-  index: Readonly<Record<string, unknown>>,
-  fieldByName: ReadonlyMap<string, FieldSpec>,
-): string | null {
+function fitFault(index: JsonObject, fieldByName: ReadonlyMap<string, FieldSpec>): string | null {
   const field = fieldByName.get(String(index.field_name))
   const isVector = field !== undefined && fieldTypeOf(field) === FieldType.vector
   return isVector ? indexFitFault(index as unknown as IndexSpec, field) : null
@@ -201,14 +191,14 @@ export function mergedIndexes(fields: readonly FieldSpec[], indexes: readonly In
 
 export function inlineIndexes(fields: readonly FieldSpec[]): IndexSpec[] {
   return fields.flatMap(({name: field, index}) => {
-    if (!hasIndex(index)) return []
+    if (isAbsent(index)) return []
     const {name, type, params} = index
     return [
       {
         name: name === undefined || name === '' ? `__idx__${field}_${type}` : name,
         type,
         field_name: field,
-        ...(params === undefined || params === null ? {} : {params}),
+        ...(isAbsent(params) ? {} : {params}),
       },
     ]
   })
@@ -236,8 +226,4 @@ export function withCosineFormats(fields: readonly FieldSpec[], indexes: readonl
   return fields.map((field) =>
     hasCosine(field) && !isNormalised(field.format) ? {...field, format: 'normalization'} : field,
   )
-}
-
-function hasIndex(index: IndexSpec | null | undefined): index is IndexSpec {
-  return index !== undefined && index !== null
 }

@@ -6,6 +6,8 @@
  */
 import {parse, stringify} from 'lossless-json'
 
+export type JsonObject = Readonly<Record<string, unknown>>
+
 /** Matches where an integer of 16 digits or more may be. A false match makes parsing slower, but not wrong. */
 const longInteger = /(?:^|[:,[\s-])\d{16,}(?![\d.eE])/
 
@@ -74,10 +76,20 @@ export function asText(value: unknown): string {
 }
 
 /** Reads a field only if the object itself has it: names come from outside, and every object inherits a `constructor`. */
-export function ownField(object: Readonly<Record<string, unknown>>, name: string): unknown {
+export function ownField(object: JsonObject, name: string): unknown {
   return Object.hasOwn(object, name) ? object[name] : undefined
 }
 
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+export function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+/** Clients leave a value out, or send null for it. */
+export function isAbsent(value: unknown): value is null | undefined {
+  return value === undefined || value === null
+}
+
+/** Vearch treats an absent value, null and the empty string alike. */
+export function isGiven(value: unknown): boolean {
+  return !isAbsent(value) && value !== ''
 }

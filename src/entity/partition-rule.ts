@@ -1,7 +1,7 @@
 /** Checks `partition_rule` of a space (`docs/spaces.md`). */
 import {parseTimestamp} from './date.js'
 import {type FieldSpec, FieldType, fieldTypeOf} from './field.js'
-import {asText, isObject} from './json.js'
+import {asText, isObject, type JsonObject} from './json.js'
 import type {PartitionRange, PartitionRule} from './space.js'
 
 export const rangesMax = 1_024
@@ -64,7 +64,7 @@ function rangesFault(ranges: unknown): string | null {
   const names = new Set<string>()
   let before: {readonly text: string; readonly bound: bigint} | null = null
   for (const [position, range] of ranges.entries()) {
-    const {name, value}: Readonly<Record<string, unknown>> = isObject(range) ? range : {}
+    const {name, value}: JsonObject = isObject(range) ? range : {}
     if (typeof name !== 'string' || name === '') return `ranges[${position}] name can not be empty`
     if (typeof value !== 'string' || value === '') return `ranges[${position}] value can not be empty`
     if (names.has(name)) return `range partition name [${name}] can not be duplicate`

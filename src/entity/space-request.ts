@@ -2,6 +2,7 @@
 import {FieldOption, type FieldSpec, FieldType, fieldTypeOf, type IndexSpec, type SpaceProperty} from './field.js'
 import {fieldsFault} from './field-rules.js'
 import {canBeSearched, indexesFault, inlineIndexes, mergedIndexes, withCosineFormats} from './index-rules.js'
+import {isAbsent} from './json.js'
 import {limits} from './limits.js'
 import {nameFault} from './names.js'
 import {partitionRuleFault} from './partition-rule.js'
@@ -60,13 +61,12 @@ export function spaceFault(request: SpaceRequest, limits: {readonly limitedRepli
     fieldsFault(request.fields)
   if (fault !== null) return fault
   const fields = request.fields as readonly FieldSpec[]
-  const hasRule = request.partition_rule !== undefined && request.partition_rule !== null
   return (
     indexesFault(fields, request.indexes) ??
     (canBeSearched(fields, mergedIndexes(fields, indexesOf(request)))
       ? null
       : 'space vector field index should not be empty; a space without vector fields needs an index FTS') ??
-    (hasRule ? partitionRuleFault(request.partition_rule, fields, partitionNum) : null)
+    (isAbsent(request.partition_rule) ? null : partitionRuleFault(request.partition_rule, fields, partitionNum))
   )
 }
 
