@@ -14,7 +14,7 @@ const clockDate =
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 
 const nanosPerMilli = 1_000_000n
-const nanosPerSecond = 1_000_000_000n
+export const nanosPerSecond = 1_000_000_000n
 
 /** Nanoseconds since the epoch, or null if the text is not a date. */
 export function parseDate(text: string): bigint | null {

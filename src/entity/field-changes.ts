@@ -1,5 +1,5 @@
 /** Adds, drops and widens the fields of a space. Each function returns the next record, or why that is not allowed. Pure. */
-import {type FieldSpec, FieldType, fieldTypeByName, fieldTypeOf, type IndexSpec, widerTypes} from './field.js'
+import {type FieldSpec, fieldTypeByName, fieldTypeOf, type IndexSpec, isVectorField, widerTypes} from './field.js'
 import {fieldsFault} from './field-rules.js'
 import {indexesFault, inlineIndexes, withCosineFormats, withoutIndex} from './index-rules.js'
 import {type FieldChanges, fieldsVersionMax, fieldsVersionOf, type Space} from './space.js'
@@ -9,9 +9,7 @@ import {spaceProperties} from './space-request.js'
 export function withFields(space: Space, given: unknown): Space | string {
   const fault = fieldsFault(given) ?? fieldsFault([...space.fields.map(withoutIndex), ...(given as FieldSpec[])])
   if (fault !== null) return fault
-  const specs = (given as FieldSpec[]).map((field) =>
-    fieldTypeOf(field) === FieldType.vector ? {...field, nullable: true} : field,
-  )
+  const specs = (given as FieldSpec[]).map((field) => (isVectorField(field) ? {...field, nullable: true} : field))
   const [existing, added] = [space.indexes ?? [], inlineIndexes(specs)]
   const fields = [...space.fields, ...withCosineFormats(specs, added)]
   const indexes = [...existing, ...added]
@@ -31,7 +29,7 @@ export function withoutField(space: Space, name: string): Space | string {
   const composite = space.indexes?.find(({field_names: names}) => names?.includes(name))
   if (composite !== undefined) return `field:[${name}] is in the index [${composite.name}]; remove that first`
   const {[name]: _, ...added} = space.field_changes?.added ?? {}
-  const wasNeeded = fieldTypeOf(field) === FieldType.vector && field.nullable !== true
+  const wasNeeded = isVectorField(field) && field.nullable !== true
   const dropped = wasNeeded ? {[name]: fieldsVersionOf(space) + 1} : {}
   return changed(
     space,

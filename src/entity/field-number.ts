@@ -2,11 +2,10 @@
  * Reads a JSON value as the number that a field stores. Documents and filters share these functions. Each throws a
  * RangeError with the reason if the value is not valid for its type.
  */
-import {parseDate} from './date.js'
+import {nanosPerSecond, parseDate} from './date.js'
 
 const int32 = {min: -(2 ** 31), max: 2 ** 31 - 1}
 const int64 = {min: -(2n ** 63n), max: 2n ** 63n - 1n}
-const nanosPerSecond = 1_000_000_000n
 
 export function readInt(value: unknown): number {
   const integer = typeof value === 'bigint' ? Number(value) : value

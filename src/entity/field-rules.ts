@@ -1,5 +1,5 @@
 /** Checks `fields` of a space (`docs/schema.md`). */
-import {type FieldSpec, FieldType, fieldTypeByName, fieldTypeOf, type IndexSpec, isScalarIndexType} from './field.js'
+import {type FieldSpec, FieldType, fieldTypeByName, type IndexSpec, isScalarIndexType, isVectorField} from './field.js'
 import {indexFitFault} from './index-fit.js'
 import {indexFault, textFault} from './index-rules.js'
 import {asText, isAbsent, isGiven, isObject, type JsonObject} from './json.js'
@@ -48,7 +48,7 @@ export function fieldsFault(fields: unknown): string | null {
 }
 
 function countFault(fields: readonly FieldSpec[]): string | null {
-  const vectors = fields.filter((field) => fieldTypeOf(field) === FieldType.vector).length
+  const vectors = fields.filter(isVectorField).length
   const scalars = fields.length - vectors
   if (fields.filter(({dynamic}) => dynamic === true).length > 1) return 'only one field can be dynamic'
   if (vectors > vectorFieldsMax) return `${vectors} vector fields, but a space has at most ${vectorFieldsMax}`

@@ -134,6 +134,10 @@ export function fieldTypeOf(field: FieldSpec): FieldType {
   return fieldTypeByName.get(field.type) ?? FieldType.string
 }
 
+export function isVectorField(field: FieldSpec): boolean {
+  return fieldTypeOf(field) === FieldType.vector
+}
+
 /** Whether the `format` of a vector field asks for vectors of length 1. */
 export function isNormalised(format: string | undefined): boolean {
   return format === 'normalization' || format === 'normal'

@@ -7,6 +7,7 @@ import {
   type IndexSpec,
   isNormalised,
   isScalarIndexType,
+  isVectorField,
   scalarIndexTypes,
 } from './field.js'
 import {indexFitFault} from './index-fit.js'
@@ -144,7 +145,7 @@ function targetFault(index: JsonObject, fieldByName: ReadonlyMap<string, FieldSp
   if (listed) return 'field_name and field_names can not be set together'
   const field = typeof field_name === 'string' ? fieldByName.get(field_name) : undefined
   if (field === undefined) return `field[${asText(field_name)}] not found in fields`
-  const isVector = fieldTypeOf(field) === FieldType.vector
+  const isVector = isVectorField(field)
   if (isVector && isScalarIndexType(String(type))) {
     return `field[${field.name}] is a vector field, scalar index types are not allowed`
   }
@@ -162,8 +163,7 @@ export function textFault(type: string, field: FieldSpec): string | null {
 
 function fitFault(index: JsonObject, fieldByName: ReadonlyMap<string, FieldSpec>): string | null {
   const field = fieldByName.get(String(index.field_name))
-  const isVector = field !== undefined && fieldTypeOf(field) === FieldType.vector
-  return isVector ? indexFitFault(index as unknown as IndexSpec, field) : null
+  return field !== undefined && isVectorField(field) ? indexFitFault(index as unknown as IndexSpec, field) : null
 }
 
 function compositeFault(names: unknown, fieldByName: ReadonlyMap<string, FieldSpec>): string | null {
@@ -175,7 +175,7 @@ function compositeFault(names: unknown, fieldByName: ReadonlyMap<string, FieldSp
     seen.add(name)
     const field = typeof name === 'string' ? fieldByName.get(name) : undefined
     if (field === undefined) return `field[${asText(name)}] not found in fields`
-    if (fieldTypeOf(field) === FieldType.vector) {
+    if (isVectorField(field)) {
       return `field[${name}] is a vector field, composite index only supports scalar fields`
     }
   }
@@ -206,7 +206,7 @@ export function inlineIndexes(fields: readonly FieldSpec[]): IndexSpec[] {
 
 /** Whether a vector field has an index or, in a space without vectors, a text. */
 export function canBeSearched(fields: readonly FieldSpec[], indexes: readonly IndexSpec[]): boolean {
-  const hasVectors = fields.some((field) => fieldTypeOf(field) === FieldType.vector)
+  const hasVectors = fields.some(isVectorField)
   return indexes.some(({type}) => (hasVectors ? !isScalarIndexType(type) : type === 'FTS'))
 }
 

@@ -53,7 +53,9 @@ export function partitionRole(space: Pick<Space, 'partition_change'>, id: Partit
   const {state, partitions, replaces = []} = change
   if (partitions.some((partition) => partition.id === id)) return state === 'switching' ? 'serving' : 'incoming'
   if (!replaces.includes(id)) return 'serving'
-  return state === 'copying' ? 'copied' : state === 'sealed' ? 'sealed' : state === 'switching' ? 'replaced' : 'serving'
+  if (state === 'copying') return 'copied'
+  if (state === 'sealed') return 'sealed'
+  return state === 'switching' ? 'replaced' : 'serving'
 }
 
 /**

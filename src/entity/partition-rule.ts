@@ -4,7 +4,7 @@ import {type FieldSpec, FieldType, fieldTypeOf} from './field.js'
 import {asText, isObject, type JsonObject} from './json.js'
 import type {PartitionRange, PartitionRule} from './space.js'
 
-export const rangesMax = 1_024
+const rangesMax = 1_024
 export const partitionsTotalMax = 16_384
 
 /**
@@ -19,10 +19,7 @@ export function partitionRuleFault(rule: unknown, fields: readonly FieldSpec[], 
   if (fieldTypeOf(field) !== FieldType.date) {
     return 'currently only partition field with DATE data type are supported'
   }
-  const fault = rangesFault(rule.ranges)
-  if (fault !== null) return fault
-  const total = (rule.ranges as readonly unknown[]).length * partitionNum
-  return total > partitionsTotalMax ? `partitions:[${total}] should not exceed ${partitionsTotalMax}` : null
+  return rangesFault(rule.ranges) ?? totalFault((rule.ranges as readonly unknown[]).length * partitionNum)
 }
 
 /** Returns why these ranges cannot join the rule, or null, which means that they are a list of `PartitionRange`. */
@@ -35,9 +32,11 @@ export function newRangesFault(
   const known = new Set(rule.ranges.map(({name}) => name))
   const taken = ranges.find((range) => isObject(range) && known.has(asText(range.name)))
   if (taken !== undefined) return `range partition name [${taken.name}] already exists`
-  const fault = rangesFault(ranges) ?? rangesFault(inOrder([...rule.ranges, ...ranges]))
-  if (fault !== null) return fault
-  const total = (rule.ranges.length + ranges.length) * partitionNum
+  const all = [...rule.ranges, ...ranges]
+  return rangesFault(ranges) ?? rangesFault(inOrder(all)) ?? totalFault(all.length * partitionNum)
+}
+
+function totalFault(total: number): string | null {
   return total > partitionsTotalMax ? `partitions:[${total}] should not exceed ${partitionsTotalMax}` : null
 }
 

@@ -57,7 +57,7 @@ export function spaceFault(request: SpaceRequest, limits: {readonly limitedRepli
   const fault =
     nameFault('space', request.name) ??
     (partitionNum > partitionNumMax ? `partition_num:[${partitionNum}] should not exceed ${partitionNumMax}` : null) ??
-    replicasFault(request, limits) ??
+    (limits.limitedReplicaNum ? replicasFault(request) : null) ??
     fieldsFault(request.fields)
   if (fault !== null) return fault
   const fields = request.fields as readonly FieldSpec[]
@@ -70,10 +70,8 @@ export function spaceFault(request: SpaceRequest, limits: {readonly limitedRepli
   )
 }
 
-function replicasFault(request: SpaceRequest, limits: {readonly limitedReplicaNum: boolean}): string | null {
-  if (!limits.limitedReplicaNum) return null
-  const replicas = replicaNum(request)
-  return replicas < limitedReplicaNum
+function replicasFault(request: SpaceRequest): string | null {
+  return replicaNum(request) < limitedReplicaNum
     ? `LimitedReplicaNum is set and in order to ensure high availability replica should not be less than ${limitedReplicaNum}`
     : null
 }
