@@ -6,7 +6,7 @@
  * 1: the same files with checksums.
  * 1-header-checks: format 1 whose log records also have a checksum of their headers. Earlier versions ignore it.
  * 2: the documents are in segments.
- * 2-last-terms: format 2 whose opening records also have the last term of each group. Earlier versions ignore it.
+ * 2-last-terms (4248c3e5): format 2 whose opening records also have the last term of each group. Earlier versions ignore it.
  *
  * Each is from one server with one partition. Before format 2, a single file stands for those of zvec. Each `format-*-cluster/` is a
  * complete cluster with the real engine: see `cluster.deep.test.ts`.
