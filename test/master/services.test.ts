@@ -429,6 +429,15 @@ describe('the cluster', () => {
     expect((await call('POST', '/members', {peer_addrs: []})).code).toBe(702)
   })
 
+  test('lists its masters beside a record that cannot be read', async () => {
+    const {store} = harness.master.master.dependencies.repository
+    const key = harness.keys.member('77')
+    await store.transact({then: [{type: 'put', key, value: Buffer.from('{bad')}]})
+    const {data} = await call('GET', '/members')
+    await store.transact({then: [{type: 'delete', key}]})
+    expect(data.members).toMatchObject([{name: 'm1'}])
+  })
+
   test('deletes only the locks that no client holds', async () => {
     const {store} = harness.master
     const held = await store.grantLease(60)

@@ -31,11 +31,12 @@ export class Members {
     await store.transact({then: [putRecord(keys.member(String(memberId(this.self.name))), record)]})
   }
 
-  /** Has the shape of etcd's member list. A record that cannot be read is left out. */
+  /** Has the shape of etcd's member list. A record that cannot be read is logged and left out. */
   async list(call: Call): Promise<{header: unknown; members: Member[]}> {
-    const {repository} = this.dependencies
+    const {repository, log} = this.dependencies
     const {keys} = repository
-    const {items} = await repository.list<MasterConfig>(keys.memberPrefix, {signal: call.signal})
+    const {items, broken} = await repository.list<MasterConfig>(keys.memberPrefix, {signal: call.signal})
+    for (const {key, reason} of broken) log.warn('meta.record.broken', {key, reason})
     const members = items.map(({key, value}): Member => {
       const {name, address, etcd_peer_port: peer, etcd_client_port: client} = value
       return {
