@@ -2,7 +2,7 @@
 import {useEffect, useRef, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {quoted} from '../code.js'
-import {Command, Failure, Table, useLoaded} from '../parts.js'
+import {Command, Failure, Table} from '../parts.js'
 import {number, t} from '../words.js'
 import {type Doc, readPage} from './documents.js'
 import {Excerpt} from './excerpt.js'
@@ -19,8 +19,9 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   const [documents, setDocuments] = useState<readonly Doc[] | null>(null)
   const [cursor, setCursor] = useState<string | null>(null)
   const [failure, setFailure] = useState<unknown>(null)
-  const sample = useLoaded('sample', (signal) => readPage(space, {limit}, signal))
-  const filterFields = filterFieldsOf(space, sample.value?.documents)
+  // The first page, which has no filter, shows the paths of JSON fields.
+  const [sample, setSample] = useState<readonly Doc[] | null>(null)
+  const filterFields = filterFieldsOf(space, sample ?? [])
   const filters = filterOf(filter, filterFields)
   const key = JSON.stringify(filters)
   const reading = useRef<AbortController | null>(null)
@@ -32,11 +33,13 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
     try {
       const page = await readPage(space, {filters, cursor: from, limit}, signal)
       setDocuments([...earlier, ...page.documents])
+      setSample((first) => first ?? page.documents)
       setCursor(page.cursor ?? null)
       setFailure(null)
     } catch (thrown) {
       if (signal.aborted) return
       setFailure(thrown)
+      setSample((first) => first ?? [])
       if (from === null) setDocuments(null)
     }
   }
@@ -73,7 +76,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   ]
   return (
     <section class="card">
-      {!sample.isLoading && <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />}
+      {sample !== null && <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />}
       {failure !== null && <Failure reason={failure} />}
       <p class="fine" aria-live="polite">
         {documents !== null &&
