@@ -7,12 +7,10 @@
  *     an answer  {"data": [{…}], "total": 1}
  */
 import {floatsOfBase64} from '../entity/base64-vector.js'
-import {isObject, ownField} from '../entity/json.js'
+import {isObject, type JsonObject, ownField} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {indexName} from './table-header.js'
-
-type JsonObject = Readonly<Record<string, unknown>>
 
 const chromaColumns = {ids: 'id', embeddings: 'embedding', documents: 'document', metadatas: 'metadata', uris: 'uri'}
 const listName = /^(?:data|items|rows|records|documents|docs|results|vectors|points|embeddings|objects)$/

@@ -6,6 +6,7 @@
  * asks every partition for every id.)
  */
 
+import type {Projection} from '../engine/engine.js'
 import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {addTo} from '../entity/maps.js'
@@ -13,7 +14,6 @@ import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
-import type {WireProjection} from '../rpc/ps-messages.js'
 import {renderedList} from './answer-steps.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
@@ -35,7 +35,7 @@ export interface GetRequest {
   /** Where ids are looked up. */
   readonly partitions: readonly PartitionId[]
   readonly ids: readonly string[]
-  readonly projection: WireProjection
+  readonly projection: Projection
   readonly loadBalance: LoadBalance
   readonly context: RequestContext
 }

@@ -6,12 +6,14 @@
  *
  * Documents that were deleted meanwhile, or that the filter no longer selects, are left out.
  */
+
+import type {Projection} from '../engine/engine.js'
 import {filterTest} from '../engine/filter/evaluate.js'
 import {conditionsOf, type StoredDocument} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
 import {AnswerSize} from '../rpc/answer-size.js'
-import type {Shown, WireProjection} from '../rpc/ps-messages.js'
+import type {Shown} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {fusedRanks} from './fuse-hits.js'
 import type {HitList, Window} from './merge.js'
@@ -28,7 +30,7 @@ export function isDeep({from, to}: Window): boolean {
 }
 
 /** Whether a hybrid search would read the values of many more documents than it returns. */
-export function isFewOfFused({to}: Window, {fields, vectors}: WireProjection): boolean {
+export function isFewOfFused({to}: Window, {fields, vectors}: Projection): boolean {
   return 2 * to <= fusedRanks && (fields === 'all' || fields.length + vectors.length > 0)
 }
 

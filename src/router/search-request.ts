@@ -1,6 +1,7 @@
 /** The part that query, search and delete have in common: one body, checked against the space. */
 
 import {nearestName} from '../config/nearest.js'
+import type {Projection} from '../engine/engine.js'
 import {placeOf, type TypedPlace} from '../engine/filter/further-conditions.js'
 import {type ClientFilter, parseFilter} from '../engine/filter/parse.js'
 import type {SortKey} from '../engine/sort-keys.js'
@@ -12,7 +13,6 @@ import {limits} from '../entity/limits.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
-import type {WireProjection} from '../rpc/ps-messages.js'
 import {namesLike} from './document-refusal.js'
 import {withCondition} from './filter-refusal.js'
 import {requirePartition} from './get-service.js'
@@ -58,7 +58,7 @@ export interface SearchRequest extends SpaceNames {
 export interface SpaceRead {
   readonly space: Space
   readonly filter: Filter | null
-  readonly projection: WireProjection
+  readonly projection: Projection
   readonly context: RequestContext
 }
 
@@ -68,7 +68,7 @@ export type PlacedSortKey = SortKey & TypedPlace
 export function checkedAgainst(
   space: Space,
   request: SearchRequest,
-): {filter: Filter | null; projection: WireProjection; sortKeys: readonly PlacedSortKey[]} {
+): {filter: Filter | null; projection: Projection; sortKeys: readonly PlacedSortKey[]} {
   const projection = projectionOf(space, request)
   const sortKeys = sortKeysOf(space, request.sort)
   const filter = filterOf(space, request)
@@ -112,7 +112,7 @@ export function filterOf(space: Space, {filter}: Pick<SearchRequest, 'filter'>):
 export function projectionOf(
   space: Space,
   {fields, vectorValue}: Pick<SearchRequest, 'fields' | 'vectorValue'>,
-): WireProjection {
+): Projection {
   const named = fields.filter((field) => field !== '_id')
   for (const field of named) {
     if (!Object.hasOwn(space.space_properties, field)) throw paramError(`field [${field}] is not exist in the space`)

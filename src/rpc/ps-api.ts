@@ -14,7 +14,7 @@ import type {BackedUpSpace} from '../backup/backup-layout.js'
 import type {Period, ShippedPosition} from '../backup/log/log-index.js'
 import type {LogReplay} from '../backup/log/restore-point.js'
 import type {ValueInForce} from '../config/in-force.js'
-import type {FacetQuery, Hit, SortedQuery} from '../engine/engine.js'
+import type {FacetQuery, Hit, Projection, SortedQuery} from '../engine/engine.js'
 import type {TextMatch, TextStatistics} from '../engine/text/text-score.js'
 import type {BackupStorage, PartitionSummary} from '../entity/backup.js'
 import type {Filter, StoredDocument} from '../entity/document.js'
@@ -52,7 +52,6 @@ import type {
   ReplicaReport,
   SearchReport,
   Shown,
-  WireProjection,
   WireSearch,
 } from './ps-messages.js'
 
@@ -225,13 +224,13 @@ export interface PsApi {
       keys: SortedQuery['keys']
       after: string
       limit: number
-      projection: WireProjection
+      projection: Projection
     } & ReadMode
     response: {documents: readonly StoredDocument[]; values: string} & Shown
   }
   /** The documents that exist. Missing ones are left out. */
   get: {
-    request: {partitionId: PartitionId; ids: readonly string[]; projection: WireProjection} & ReadMode
+    request: {partitionId: PartitionId; ids: readonly string[]; projection: Projection} & ReadMode
     response: {documents: readonly StoredDocument[]} & Shown
   }
   /**
@@ -239,7 +238,7 @@ export interface PsApi {
    * exist.
    */
   getByDocid: {
-    request: {partitionId: PartitionId; docids: readonly number[]; next: boolean; projection: WireProjection} & ReadMode
+    request: {partitionId: PartitionId; docids: readonly number[]; next: boolean; projection: Projection} & ReadMode
     response: {documents: readonly StoredDocument[]; found: readonly boolean[]} & Shown
   }
   query: {
@@ -248,7 +247,7 @@ export interface PsApi {
       filter: Filter | null
       offset: number
       limit: number
-      projection: WireProjection
+      projection: Projection
     } & ReadMode
     response: {documents: readonly StoredDocument[]} & Shown
   }
@@ -264,7 +263,7 @@ export interface PsApi {
       from: number
       to: number | null
       limit: number
-      projection: WireProjection
+      projection: Projection
     } & ReadMode
     response: {documents: readonly StoredDocument[]; next: number | null; to: number} & Shown
   }
@@ -284,7 +283,7 @@ export interface PsApi {
       /** Those of all partitions, by which the documents are chosen. */
       statistics?: TextStatistics
       filter: Filter | null
-      projection: WireProjection
+      projection: Projection
     } & Explained &
       ReadMode
     response: {

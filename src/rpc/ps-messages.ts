@@ -1,15 +1,11 @@
 /** What the calls of partition servers (`ps-api.ts`) have in common: documents, searches and reports. */
+import type {Projection} from '../engine/engine.js'
 import type {SearchedBy} from '../engine/search-notes.js'
 import type {Filter} from '../entity/document.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Membership} from '../raft/membership.js'
 
-export interface WireProjection {
-  readonly fields: readonly string[] | 'all'
-  readonly vectors: readonly string[]
-}
-
-export const onlyIds: WireProjection = {fields: [], vectors: []}
+export const onlyIds: Projection = {fields: [], vectors: []}
 
 /** The result for one document of a batch; `code` 0 is success. */
 export interface ItemResult {
@@ -114,5 +110,5 @@ export interface WireSearch {
   readonly filter: Filter | null
   readonly exact: boolean
   readonly params: Readonly<Record<string, unknown>>
-  readonly projection: WireProjection
+  readonly projection: Projection
 }

@@ -122,7 +122,7 @@ function moveAll(draft: PlanDraft, node: NodeId, to: NodeId | null): void {
   for (const observed of new Set([...draft.placements.on(node), ...changing])) {
     const {leader} = draft.observed(observed.id).placement
     const target = to ?? draft.candidates.forReplica(observed, node)[0]
-    // A partition that is being filled has no leader yet, and its move is refused for the better reason.
+    // A partition that is being filled may have no leader yet; `draft.move` refuses it and names that cause.
     if (!isBeingFilled(observed) && (leader === null || !isAlive(draft.snapshot, leader)))
       draft.block(blockedBy('plan.blocked.noLeader', {partition: observed.id}))
     else if (observed.change !== null) draft.block(blockedBy('plan.blocked.changing', {partition: observed.id}))

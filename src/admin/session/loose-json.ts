@@ -1,7 +1,5 @@
 /** Reads JSON that may be damaged or come from another program, where a wrong shape is not an error. */
-import {isObject, jsonOrNull} from '../../entity/json.js'
-
-type JsonObject = Readonly<Record<string, unknown>>
+import {isObject, type JsonObject, jsonOrNull} from '../../entity/json.js'
 
 const newline = 0x0a
 

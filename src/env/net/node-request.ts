@@ -7,7 +7,10 @@ type RequestOptions = Omit<NonNullable<Parameters<typeof undiciRequest<null>>[1]
 
 export type NodeRequest = typeof request
 
-/** Rejects as soon as the signal is aborted. undici would first finish connecting, for up to 10 s, which `headersTimeout` does not cover either. */
+/**
+ * undici's `request`, but it rejects as soon as the signal is aborted. While undici connects, which may take 10 s, it
+ * ignores both the signal and `headersTimeout`.
+ */
 export function request(url: string | URL, options: RequestOptions): Promise<Dispatcher.ResponseData> {
   const {signal} = options
   return new Promise((resolve, reject) => {

@@ -5,7 +5,7 @@ import type {Call, Dependencies} from '../dependencies.js'
 
 /** The retry timeout: long enough for a server to restart, or for another one to become leader. */
 const patienceMs = 600_000
-/** An attempt that ran for long was at work and not waiting, so it counts as no more than this. */
+/** An attempt counts towards the timeout with at most this, because a long one was working and not waiting. */
 const countedMsMax = 60_000
 const pauses = {firstMs: 500, mostMs: 10_000}
 /** These are not marked as retryable, but a server that stops or starts causes them too. */

@@ -24,6 +24,8 @@ const codeName = wordIn('version|release|phone|tel|fax|mobile|zip|zipcode|postco
 /** Other whole numbers, such as the prices 30 and 80, may be followed by 9.99. */
 const countName = wordIn('id|count|number|no|index|rank|page|line|chunk|year|month|day|stock|view|vote|token|数量|库存')
 
+export const snakeCase = (name: string) => name.replace(/(?<=\p{Ll})(?=\p{Lu})/gu, '_').toLowerCase()
+
 export function columnType({name, cells: all, isWritten}: SampledColumn, decimal: DecimalSign | null): string {
   const cells = all.filter((cell) => !standsForNothing(cell))
   if (cells.length === 0) return 'string'
@@ -31,7 +33,7 @@ export function columnType({name, cells: all, isWritten}: SampledColumn, decimal
   if (structure !== null) return structure
   const isText = (cell: unknown) => typeof cell === 'string'
   if (cells.every((cell) => (isWritten || !isText(cell)) && /^\s*(?:true|false)\s*$/i.test(String(cell)))) return 'bool'
-  const words = name.replace(/(?<=\p{Ll})(?=\p{Lu})/gu, '_').toLowerCase()
+  const words = snakeCase(name)
   const areCodes =
     cells.some(isCode) || (cells.some(isText) && (codeName.test(words) || (!isWritten && cells.every(isText))))
   if (!areCodes && mostly(cells, isNumber)) return numberType(cells.filter(isNumber), decimal, countName.test(words))

@@ -10,7 +10,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {FileFormat, Row} from '../../../formats/row-source.js'
 import {elementIn, isNumberCell, standsForNothing} from './cell-value.js'
 import {fieldNames, idColumn, numbered, withPaths} from './column-match.js'
-import {columnType, provedSign, type SampledColumn} from './column-type.js'
+import {columnType, provedSign, type SampledColumn, snakeCase} from './column-type.js'
 import type {ImportOptions} from './import-options.js'
 import {isShortened, withNumbers, writtenVector} from './written-list.js'
 
@@ -57,7 +57,7 @@ const replicasMax = 3
 const unnamedDimensionMin = 32
 const integerColumnsMin = 128
 const vectorName = /vec|(?<![a-z])emb[sd]?(?![a-z])|embed|^(?:v|values|features)$/i
-const namesVector = (name: string) => vectorName.test(name.replace(/(?<=[a-z])(?=[A-Z])/g, '_'))
+const namesVector = (name: string) => vectorName.test(snakeCase(name))
 const elementName = /^(?:[defx]|dim|feat|feature|)$/i
 /** Up to here, a 32-bit float holds every integer. */
 const floatIntegerMax = 2 ** 24
@@ -196,6 +196,7 @@ function vectorsIn({name, column, cells: all}: SampledColumn & {column: string},
   const usual = lists.filter(({length}) => length === dimension)
   if (lists.length * 2 <= cells.length || dimension < 2) return null
   const isRagged = usual.length < lists.length && lists.every((list) => list.every(Number.isInteger))
+  // A name such as vec_ids says nothing, so its values decide.
   return (isNamed && !/ids$/i.test(name)) || (!isRagged && isMatrix(usual, 2)) ? usual : null
 }
 
