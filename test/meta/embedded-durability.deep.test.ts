@@ -155,6 +155,38 @@ test('a file that is not an LMDB file is refused and not changed', async () => {
   expect(await readFile(file, 'utf8')).toBe(content)
 })
 
+async function filledStore(name: string) {
+  const directory = join(root, name)
+  const store = new EmbeddedStore({directory}, env)
+  await store.start()
+  for (let at = 0; at < 20; at++) await store.transact({then: [{type: 'put', key: `/${at}`, value: 'x'.repeat(9_000)}]})
+  await store.stop()
+  const file = join(directory, 'data.mdb')
+  return {directory, file, whole: await readFile(file)}
+}
+
+test.each([1.5, 8, 30])('a file that lacks its last %s pages is refused and not changed', async (pages) => {
+  const {directory, file, whole} = await filledStore(`truncated-${pages}`)
+  const part = whole.subarray(0, -pages * whole.readUInt32LE(48))
+  await writeFile(file, part)
+  await expect(new EmbeddedStore({directory}, env).start()).rejects.toMatchObject({
+    errorName: 'DATA_CORRUPT',
+    detail: `${file} is damaged: it is truncated`,
+  })
+  expect(part.equals(await readFile(file))).toBe(true)
+})
+
+test('a file that lacks only unused pages at its end is opened', async () => {
+  const {directory, file, whole} = await filledStore('short')
+  for (const lastPageAt of [144, 144 + whole.readUInt32LE(48)])
+    whole.writeUInt32LE(whole.readUInt32LE(lastPageAt) + 3, lastPageAt)
+  await writeFile(file, whole)
+  const store = new EmbeddedStore({directory}, env)
+  await store.start()
+  expect(await store.get('/19')).not.toBeNull()
+  await store.stop()
+})
+
 test('a port in use is refused with the name of its setting, and the directory is free again', async () => {
   const first = new EmbeddedStore({directory: join(root, 'one'), listen: {host: '127.0.0.1', port: 0}}, env)
   await first.start()

@@ -1,36 +1,56 @@
+import {spawnSync} from 'node:child_process'
+import {createRequire} from 'node:module'
 import {dirname} from 'node:path'
 import type {Disk, DiskFile} from '../../env/disk.js'
 import {CodedError} from '../../errors/coded-error.js'
+import {databasesMax} from './databases.js'
 
-/** LMDB has its header twice, on the first two pages: after the page's own header magic, version, …, page size. */
+/** LMDB has its header twice, on the first two pages: after the page's own header magic, version, …, page size, …, last page. */
 const magicAt = 24
 const versionAt = 28
 const pageSizeAt = 48
-const headBytes = 52
+const lastPageAt = 144
+const headBytes = 152
 const magic = 0xbeefc0de
 const version = 2
 
 /**
- * Throws DATA_CORRUPT if the file is not an LMDB database. LMDB must never open such a file, because that crashes the
+ * Throws DATA_CORRUPT if the file is not an LMDB database, or is truncated. LMDB must never open such a file, because that crashes the
  * process. A missing or empty file is allowed, because LMDB creates it.
  */
 export async function checkLmdbFile(disk: Disk, path: string): Promise<void> {
   if (!(await disk.exists(path))) return
   const file = await disk.open(path)
   try {
-    if ((await file.size()) === 0) return
+    const size = await file.size()
+    if (size === 0) return
     const first = await readHead(file, 0)
     const second = first === null ? null : await readHead(file, first.readUInt32LE(pageSizeAt))
-    if (second === null) {
-      throw new CodedError('DATA_CORRUPT', `${path} is damaged: it is not an LMDB database`, {
-        hint:
-          `Restore ${dirname(path)} from a copy. If you have no copy, move the directory away and keep it. Then start only the master, ` +
-          'and restore a backup before you start any partition server: vearchctl meta restore FILE',
-      })
-    }
+    if (first === null || second === null) throw damaged(path, 'it is not an LMDB database')
+    const pages = size / first.readUInt32LE(pageSizeAt)
+    const isShort = [first, second].some((head) => pages < head.readBigUInt64LE(lastPageAt) + 1n)
+    // The missing part of a page would be read as zeros, without any error.
+    if (isShort && (!Number.isInteger(pages) || crashesReader(dirname(path)))) throw damaged(path, 'it is truncated')
   } finally {
     await file.close()
   }
+}
+
+function damaged(path: string, reason: string): CodedError {
+  return new CodedError('DATA_CORRUPT', `${path} is damaged: ${reason}`, {
+    hint:
+      `Restore ${dirname(path)} from a copy. If you have no copy, move the directory away and keep it. Then start only the master, ` +
+      'and restore a backup before you start any partition server: vearchctl meta restore FILE',
+  })
+}
+
+/** A file that ends before its last page is whole if the missing pages are free. So another process reads all records. */
+function crashesReader(directory: string): boolean {
+  const script = `
+    const env = require(process.argv[1]).open({path: process.argv[2], noSubdir: false, readOnly: true, maxDbs: ${databasesMax}})
+    for (const name of [...env.getKeys()]) env.openDB(name, {encoding: 'binary', keyEncoding: 'binary'}).getRange().forEach(() => {})`
+  const lmdb = createRequire(import.meta.url).resolve('lmdb')
+  return spawnSync(process.execPath, ['-e', script, lmdb, directory], {stdio: 'ignore'}).signal === 'SIGBUS'
 }
 
 async function readHead(file: DiskFile, position: number): Promise<Buffer | null> {
