@@ -3,7 +3,7 @@ import {counted} from '../../src/admin/messages/message.js'
 import {proposal} from '../../src/admin/session/changes/proposal.js'
 import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import {deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
-import {idColumn} from '../../src/admin/topics/documents/column-match.js'
+import {idColumn, withPaths} from '../../src/admin/topics/documents/column-match.js'
 import {creationFor} from '../../src/admin/topics/documents/create-for-file.js'
 import {
   type DocumentField,
@@ -168,6 +168,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       const options = {...job.options, rowsMax}
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
+        for (const name of withPaths(file.source.columns, options.map, file.source.format).missingIn(file.head))
+          this.#note(job, sentence`--map: none of the first ${file.head.length} rows of ${path} has a value at ${name}`)
         const prepared = target ?? (await this.#prepare(file, job, false))
         if ('rows' in prepared) return prepared
         target = prepared

@@ -144,6 +144,7 @@ export const documentsChinese = {
   '{} is {}': '{0} 是{1}',
   '{} rows are done; to continue, run the same command with --resume':
     '已完成 {0} 行；要继续，请加上 --resume 重新运行同一命令',
+  '--map: none of the first {} rows of {} has a value at {}': '--map：{1} 的前 {0} 行在 {2} 都没有值',
   '{} rows of {} were refused; they are in {}': '{1} 有 {0} 行被拒绝；保存在 {2}',
   '{}, line {}': '{0}，第 {1} 行',
   '{}, row {}': '{0}，第 {1} 条',

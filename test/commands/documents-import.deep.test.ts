@@ -312,3 +312,13 @@ test('an import does not widen a field whose stored numbers that would round', a
   expect((await importing(path('large.csv'), '--into', 'shop/large', '--create')).code).toBe(0)
   expect((await importing(path('fraction.csv'), '--into', 'shop/large')).code).toBe(8)
 })
+
+test('a path of --map that no row has is named', async () => {
+  await writeFile(path('paths.jsonl'), '{"id":"a","v":[1,2],"m":{"page":3}}\n{"id":"b","v":[2,1],"m":{}}\n')
+  const flags = ['--into', 'shop/paths', '--create', '--yes', '--map', 'page=m.page,line=m.lnie']
+  const {code, stderr} = await runCli(words(path('paths.jsonl'), ...flags))
+  expect([code, stderr.match(/--map: .*/g)]).toEqual([
+    0,
+    [`--map: none of the first 2 rows of ${path('paths.jsonl')} has a value at m.lnie`],
+  ])
+})

@@ -7,7 +7,7 @@ import {FieldType} from '../../../entity/field.js'
 import {isObject, ownField} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import type {FileFormat} from '../../../formats/row-source.js'
+import type {FileFormat, Row} from '../../../formats/row-source.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
 import type {ImportOptions} from './import-options.js'
 import {writtenStructure} from './written-list.js'
@@ -149,6 +149,11 @@ export function withPaths(columns: readonly string[], map: ImportOptions['map'],
       typeof cell === 'string' && !format.startsWith('json') ? writtenStructure(cell) : cell,
     )
   return {
+    /** The paths at which none of the rows has a value. They are probably mistyped. */
+    missingIn: (rows: readonly Row[]) =>
+      paths
+        .filter(({at, keys}) => rows.every(({cells}) => partOf(cells[at], keys) === undefined))
+        .map(({name}) => name),
     columns: () => [...paths.map(({name}) => name), ...columns],
     cellsOf: (cells: readonly unknown[]) =>
       paths.length === 0 ? cells : [...paths.map(({at, keys}) => partOf(cells[at], keys)), ...cells],
