@@ -1,7 +1,7 @@
 /** The tracer of a process, which all of its roles share. Only loaded if the configuration asks for traces. */
 import type {Config, TracerConfig} from '../config/config.js'
 import type {Env} from '../env/env.js'
-import {nodeRequest} from '../env/net/node-request.js'
+import {request} from '../env/net/node-request.js'
 import {type RequestTracing, routerTracing, serverTracing} from '../requests/role-tracing.js'
 import {SpanExporter} from '../requests/span-exporter.js'
 import {Tracer} from '../requests/tracer.js'
@@ -18,7 +18,6 @@ export function nodeTracing(
   {sample_type: sampleType, sample_param: sampleParam, headers: lines}: TracerConfig,
   {url, version}: {readonly url: string; readonly version: string},
 ): NodeTracing {
-  const request = nodeRequest(null)
   const given = lines
     .map((line) => line.split(/:(.*)/))
     .map(([name = '', value = '']) => [name.toLowerCase(), value.trim()])

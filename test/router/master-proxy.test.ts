@@ -6,6 +6,7 @@ import type {MasterConfig} from '../../src/config/config.js'
 import {nodeRequest} from '../../src/env/net/node-request.js'
 import {httpSend} from '../../src/router/http-send.js'
 import {MasterProxy, type ProxiedRequest} from '../../src/router/master-proxy.js'
+import {startLostHost} from '../harness/lost-host.js'
 import {testConfig, testEnv} from '../ps/fixtures.js'
 
 type Behaviour = 'answer' | 'hang' | 'cut'
@@ -56,7 +57,7 @@ async function started(behaviour: Behaviour = 'answer'): Promise<{master: TestMa
 
 /** A proxy that tries the masters in the given order. */
 function proxyTo(...configs: MasterConfig[]): MasterProxy {
-  const proxy = new MasterProxy(configs, httpSend(nodeRequest(null)), {
+  const proxy = new MasterProxy(configs, httpSend(nodeRequest(null, 1_000)), {
     ...testEnv,
     random: {...testEnv.random, below: () => 0},
   })
@@ -94,6 +95,23 @@ describe('a request for a master', () => {
       expect(master.seen).toHaveLength(1)
     },
   )
+
+  test('is sent to the next master after the connect timeout if the first one drops packets', async () => {
+    const {master, config} = await started()
+    const lost = await startLostHost(`127.0.0.1:${config.api_port}`)
+    onTestFinished(() => lost.stop())
+    await lost.disappear()
+    const call = {
+      method: 'GET',
+      headers: {},
+      body: null,
+      timeoutMs: 60_000,
+      signal: new AbortController().signal,
+    } as const
+    await expect(httpSend(nodeRequest(null, 100))(`http://${lost.endpoint}/`, call)).rejects.toThrow('timeout: 100ms')
+    expect((await proxyTo(masterAt(lost.port), config).forward(request('POST'))).status).toBe(422)
+    expect(master.seen).toHaveLength(1)
+  })
 
   test.each(['hang', 'cut'] as const)(
     'is repeated at the next master if it is a GET and the first one fails with: %s',

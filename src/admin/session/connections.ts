@@ -190,7 +190,7 @@ export class Connections {
   async nodeRequest(): Promise<NodeRequest> {
     const secured = await this.#securedHttp()
     const {nodeRequest} = await import('../../env/net/node-request.js')
-    return nodeRequest(secured === null ? null : await this.#callerTls(secured))
+    return nodeRequest(secured === null ? null : await this.#callerTls(secured), connectTimeoutMs)
   }
 
   async #callerTls(config: TlsConfig) {

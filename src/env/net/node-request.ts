@@ -1,4 +1,5 @@
 import {Agent, buildConnector, type Dispatcher, request as undiciRequest} from 'undici'
+import {orAborted} from '../tasks/or-aborted.js'
 import type {TlsDialOptions} from './network.js'
 
 type RequestOptions = Omit<NonNullable<Parameters<typeof undiciRequest<null>>[1]>, 'signal'> & {
@@ -11,26 +12,21 @@ export type NodeRequest = typeof request
  * undici's `request`, but it rejects as soon as the signal is aborted. While undici connects, which may take 10 s, it
  * ignores both the signal and `headersTimeout`.
  */
-export function request(url: string | URL, options: RequestOptions): Promise<Dispatcher.ResponseData> {
-  const {signal} = options
-  return new Promise((resolve, reject) => {
-    signal?.throwIfAborted()
-    const abandon = () => reject(signal?.reason)
-    signal?.addEventListener('abort', abandon)
-    undiciRequest(url, options)
-      .then(resolve, reject)
-      .finally(() => signal?.removeEventListener('abort', abandon))
-  })
+export async function request(url: string | URL, options: RequestOptions): Promise<Dispatcher.ResponseData> {
+  options.signal?.throwIfAborted()
+  return orAborted(undiciRequest(url, options), options.signal)
 }
 
 /**
  * HTTP requests between nodes, whose URLs begin with `http:`. With `tls`, they go to the same address by HTTPS. The options are
- * read for each connection, because a certificate may be renewed.
+ * read for each connection, because a certificate may be renewed. The connect timeout is short, so that a caller still has
+ * time to ask the next node when a host is down.
  */
-export function nodeRequest(tls: TlsDialOptions | null): NodeRequest {
-  if (tls === null) return request
+export function nodeRequest(tls: TlsDialOptions | null, connectTimeoutMs = 3_000): NodeRequest {
   const dispatcher = new Agent({
-    connect: (target, callback) => buildConnector(tls as buildConnector.BuildOptions)(target, callback),
+    connect: (target, callback) =>
+      buildConnector({...tls, timeout: connectTimeoutMs} as buildConnector.BuildOptions)(target, callback),
   })
-  return (url, options) => request(String(url).replace(/^http:/, 'https:'), {dispatcher, ...options})
+  const scheme = tls === null ? 'http:' : 'https:'
+  return (url, options) => request(String(url).replace(/^http:/, scheme), {dispatcher, ...options})
 }
