@@ -14,6 +14,7 @@ import {createSecureContext} from 'node:tls'
 import {Channel, credentials, InterceptingCall, type Interceptor} from '@grpc/grpc-js'
 import {Etcd3, GRPCDeadlineExceededError, type IOptions} from 'etcd3'
 import type {Env} from '../env/env.js'
+import {orAborted} from '../env/tasks/or-aborted.js'
 import {assert} from '../errors/assert.js'
 import {CodedError, type Outcome} from '../errors/coded-error.js'
 import {asksForLogin, refusesLogin, withEitherPassword} from './etcd-refusal.js'
@@ -184,6 +185,7 @@ export class EtcdCalls {
       const late = new AbortController()
       const timer = clock.after(leftMs + lateMs, () => late.abort(new GRPCDeadlineExceededError('no answer in time')))
       try {
+        // etcd3 cannot cancel a unary call. After an abort, the call is left to end at its deadline.
         const answer = orAborted(send(client, {deadline}, endpoint.address), late.signal)
         return await orAborted(answer, signal).finally(() => timer.cancel())
       } catch (thrown) {
@@ -225,17 +227,6 @@ function unreachable(reason: string, outcome: Outcome, cause?: unknown): CodedEr
 
 function cancelled(signal: AbortSignal, outcome: Outcome): CodedError {
   return new CodedError('CANCELED', 'the metadata call was cancelled', {outcome, cause: signal.reason})
-}
-
-/** etcd3 cannot cancel a unary call. After an abort, the call is left to end at its deadline. */
-export async function orAborted<T>(call: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  if (signal === undefined) return call
-  let stop = () => {}
-  const aborted = new Promise<never>((_, reject) => {
-    stop = () => reject(signal.reason)
-    signal.addEventListener('abort', stop, {once: true})
-  })
-  return Promise.race([call, aborted]).finally(() => signal.removeEventListener('abort', stop))
 }
 
 type FaultHandling = NonNullable<IOptions['faultHandling']>

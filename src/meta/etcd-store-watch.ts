@@ -14,9 +14,10 @@
 import {Readable} from 'node:stream'
 import type {IWatchResponse} from 'etcd3'
 import type {Timer} from '../env/clock.js'
+import {orAborted} from '../env/tasks/or-aborted.js'
 import {assert} from '../errors/assert.js'
 import {toCodedError} from '../errors/coded-error.js'
-import {type Endpoint, type EtcdCalls, orAborted} from './etcd-store-calls.js'
+import type {Endpoint, EtcdCalls} from './etcd-store-calls.js'
 import {prefixRange, watchEventsOf} from './etcd-store-wire.js'
 import type {Snapshot, WatchMessage} from './store.js'
 

@@ -2,14 +2,13 @@
  * The connection to one server, which is opened when it is first needed and again after it was lost, and a bound on the
  * calls in flight.
  */
+
 import {type DialEnv, type DialOptions, notSent} from '../env/net/dial.js'
 import type {NodePlace} from '../env/net/introduction.js'
+import {redialPauseMs} from '../env/tasks/back-off.js'
 import {type CodedError, toCodedError} from '../errors/coded-error.js'
 import {canceled, Link, timedOut} from './link.js'
 import type {PsCallOptions} from './ps-api.js'
-
-/** After a failed connection, the next attempt waits at least this long. The time doubles with each failure in a row. */
-const backOffMs = {first: 20, max: 1_000}
 
 export interface PeerOptions extends DialOptions {
   /** The most calls to one server that may be under way at once. A further call is refused at once. */
@@ -79,9 +78,7 @@ export class Peer {
       return link
     } catch (thrown) {
       this.#lastFailure = toCodedError(thrown)
-      const pauseMs = Math.min(backOffMs.max, backOffMs.first * 2 ** this.#failures)
-      this.#failures += 1
-      this.#retryAtMs = clock.nowMs() + pauseMs / 2 + random.below(Math.ceil(pauseMs / 2))
+      this.#retryAtMs = clock.nowMs() + redialPauseMs(this.#failures++, random)
       throw this.#lastFailure
     }
   }

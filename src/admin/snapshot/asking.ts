@@ -4,6 +4,7 @@
  */
 import {sentence} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
+import {orAborted} from '../../env/tasks/or-aborted.js'
 import {someAtOnce} from '../../env/tasks/some-at-once.js'
 import {CodedError} from '../../errors/coded-error.js'
 
@@ -21,21 +22,12 @@ export async function within<T>(
   {signal, nodeTimeoutMs}: AskOptions,
 ): Promise<T> {
   signal.throwIfAborted()
-  return new Promise((resolve, reject) => {
-    const timeout = new AbortController()
-    const timer = clock.after(nodeTimeoutMs, () => {
-      reject(new CodedError('TIMEOUT', sentence`no response within ${nodeTimeoutMs} ms`, {outcome: 'unknown'}))
-      timeout.abort()
-    })
-    const onAbort = () => reject(signal.reason)
-    signal.addEventListener('abort', onAbort, {once: true})
-    ask(AbortSignal.any([signal, timeout.signal]))
-      .then(resolve, reject)
-      .finally(() => {
-        timer.cancel()
-        signal.removeEventListener('abort', onAbort)
-      })
-  })
+  const timeout = new AbortController()
+  const timer = clock.after(nodeTimeoutMs, () =>
+    timeout.abort(new CodedError('TIMEOUT', sentence`no response within ${nodeTimeoutMs} ms`, {outcome: 'unknown'})),
+  )
+  const answer = orAborted(ask(AbortSignal.any([signal, timeout.signal])), timeout.signal)
+  return orAborted(answer, signal).finally(() => timer.cancel())
 }
 
 /** The results are in the order of the items. */

@@ -42,3 +42,9 @@ export class BackOff {
     return ms
   }
 }
+
+/** The pause before a lost peer is dialled again. It doubles with each failure, up to 1 s, and half of it is jitter. */
+export function redialPauseMs(failures: number, random: Random): number {
+  const half = Math.min(1_000, 20 * 2 ** failures) / 2
+  return half + random.below(half)
+}

@@ -29,6 +29,7 @@ import {Turns} from '../../env/tasks/turns.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import type {CallOptions} from '../../meta/store.js'
+import {waitForView} from '../../meta/view-wait.js'
 import {type Amendment, amend} from '../amend.js'
 import {type Call, type Dependencies, findDb} from '../dependencies.js'
 import {nextIds} from '../sequences.js'
@@ -185,29 +186,14 @@ export class SpaceCreation {
   }
 
   async #whenRegistered(space: Space, {signal, remainingMs}: Call): Promise<void> {
-    const {view, clock} = this.dependencies
     const waiting = new Set(space.partitions.map(({id}) => id))
-    await new Promise<void>((resolve, reject) => {
-      const check = () => {
-        for (const id of waiting) if (view.partitions.get(id)?.leader_name) waiting.delete(id)
-        if (waiting.size === 0) finish(resolve)
-      }
-      const timer = clock.after(Math.min(remainingMs(), creationMsMax), () => giveUp())
-      const stopListening = view.onChange(check)
-      const giveUp = () =>
-        finish(() =>
-          reject(new CodedError('TIMEOUT', `partitions [${[...waiting]}] have no leader yet`, {retryable: true})),
-        )
-      const finish = (settle: () => void) => {
-        timer.cancel()
-        stopListening()
-        signal.removeEventListener('abort', giveUp)
-        settle()
-      }
-      signal.addEventListener('abort', giveUp, {once: true})
-      if (signal.aborted) giveUp()
-      else check()
-    })
+    const haveLeaders = () => {
+      for (const id of waiting) if (this.dependencies.view.partitions.get(id)?.leader_name) waiting.delete(id)
+      return waiting.size === 0 || undefined
+    }
+    const timeoutMs = Math.min(remainingMs(), creationMsMax)
+    const isDone = await waitForView(this.dependencies, haveLeaders, {timeoutMs, signal}).catch(() => false)
+    if (!isDone) throw new CodedError('TIMEOUT', `partitions [${[...waiting]}] have no leader yet`, {retryable: true})
   }
 
   async #publish(reserved: Space, claimKey: string, {signal}: Call): Promise<Space> {

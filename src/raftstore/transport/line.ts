@@ -7,6 +7,7 @@
  *
  * A broken line is dialled again even without a message, for as long as the peer is in use, so that `failure` is current.
  */
+
 import type {NodeId} from '../../entity/ids.js'
 import type {Timer} from '../../env/clock.js'
 import type {Log} from '../../env/log.js'
@@ -15,6 +16,7 @@ import {type DialEnv, type DialOptions, dial} from '../../env/net/dial.js'
 import {FrameKind} from '../../env/net/frame.js'
 import {encodeIntroduction, type Introduction} from '../../env/net/introduction.js'
 import type {Address} from '../../env/net/network.js'
+import {redialPauseMs} from '../../env/tasks/back-off.js'
 import {entryBytes} from '../../raft/entry.js'
 import {encodePacket, type GroupMessage} from './wire-message.js'
 
@@ -24,7 +26,6 @@ const queueMessagesMax = 50_000
 const packetMessagesMax = 1_000
 /** A packet ends once its entries have so many bytes, so that it stays below the receiver's frame limit. */
 const packetBytesMax = 4 * 1024 * 1024
-const backOffMs = {first: 20, max: 1_000}
 
 export interface LineOptions extends DialOptions {
   readonly introduction: Introduction
@@ -166,10 +167,8 @@ export class PeerLine {
     if (this.#connection === null) this.#failure = {sinceMs: this.#failure?.sinceMs ?? this.env.clock.nowMs(), reason}
     if (reason !== this.#lastReason) this.env.log.warn('raft.peer.lost', {peer: this.peer, reason})
     this.#lastReason = reason
-    const pauseMs = Math.min(backOffMs.max, backOffMs.first * 2 ** this.#failures)
-    this.#failures += 1
     this.#pause?.cancel()
-    this.#pause = this.env.clock.after(pauseMs / 2 + this.env.random.below(Math.ceil(pauseMs / 2)), () => {
+    this.#pause = this.env.clock.after(redialPauseMs(this.#failures++, this.env.random), () => {
       this.#pause = null
       if (this.#closed || this.#connection !== null || this.#dialing) return
       if (this.options.isPeerInUse()) void this.#dial()
