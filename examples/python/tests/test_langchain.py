@@ -59,6 +59,13 @@ async def test_relevance_with_words_is_a_share_of_the_best_score(store):
     assert ids(retriever.invoke("west")) == ids(await retriever.ainvoke("west")) == "d"
 
 
+@pytest.mark.parametrize("fields", [["text"], ["metadata"], ["n"]])
+def test_fields_are_refused(store, fields):
+    for search in (store.similarity_search, store.max_marginal_relevance_search, store.similarity_search_with_relevance_scores):
+        with pytest.raises(ValueError, match="takes no fields"):
+            search("east", fields=fields)
+
+
 def test_a_string_is_no_list_of_ids(store):
     for call in (store.delete, store.get_by_ids, lambda ids: store.add_texts(["east", "west"], ids=ids)):
         with pytest.raises(TypeError):

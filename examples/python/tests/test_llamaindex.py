@@ -44,6 +44,20 @@ def test_nodes_come_back_whole(store):
     assert [round(score, 2) for score in found.similarities] == [1, 1, 0.71]
 
 
+def test_add_takes_a_generator(store):
+    assert store.add(node(id, "three", [0, 1]) for id in "de") == ["d", "e"]
+    assert ask(store, doc_ids=["three"]).ids == ["d", "e"]
+
+
+@pytest.mark.parametrize("length", [1025, 65535])
+def test_the_id_of_a_document_may_be_long(store, length):
+    one, other = ("x" * (length - 1) + end for end in "12")
+    store.add([node("d", one, [0, 1]), node("e", other, [0, 1])])
+    assert [found.ref_doc_id for found in ask(store, doc_ids=[one]).nodes] == [one]
+    store.delete(one)
+    assert [node.node_id for node in store.get_nodes()] == ["a", "b", "c", "e"]
+
+
 def test_deletes(store):
     store.delete_nodes(["a", "b"], where(("tenant", "==", "ann")))
     assert [node.node_id for node in store.get_nodes()] == ["b", "c"]

@@ -7,7 +7,9 @@ from llama_index.core.vector_stores.utils import metadata_dict_to_node, node_to_
 
 from .space import Space, condition, joined
 
-NODE_FIELDS = [{"name": "node", "type": "json"}, {"name": "document", "type": "string", "index": {"type": "INVERTED"}}]
+NODE_FIELDS = [{"name": "node", "type": "json"}, {"name": "document", "type": "string"}]
+# An index that stands in the field would limit the id of a document to 1,024 bytes.
+NODE_INDEXES = [{"name": "document", "type": "INVERTED", "field_name": "document"}]
 GROUPS = {"and": "AND", "or": "OR", "not": "NONE"}
 OPERATORS = {"==": "=", "!=": "!=", "<": "<", "<=": "<=", ">": ">", ">=": ">=", "contains": "=", "text_match": "CONTAINS",
              "is_empty": "IS EMPTY", "in": "IN", "any": "IN", "nin": "NOT IN", "all": "HAS ALL"}
@@ -53,7 +55,7 @@ class VearchctlStore(BasePydanticVectorStore):
         self.space.upsert([{
             "_id": node.node_id, "document": node.ref_doc_id or "", "text": node.get_content(), "node": own(node),
             "metadata": json.loads(own(node)["_node_content"])["metadata"], "embedding": node.get_embedding(),
-        } for node in nodes], NODE_FIELDS)
+        } for node in nodes], NODE_FIELDS, NODE_INDEXES)
         return [node.node_id for node in nodes]
 
     def get_nodes(self, node_ids=None, filters=None):

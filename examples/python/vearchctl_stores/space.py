@@ -107,7 +107,7 @@ class Space:
     def exists(self):
         return self.send("GET", self.path, harmless=MISSING) is not None or self.is_alias()
 
-    def create(self, dimension, more_fields=()):
+    def create(self, dimension, more_fields=(), indexes=()):
         if self.is_alias():
             raise VearchctlError(f"{self.name} is an alias of a space that does not exist", SPACE_IS_MISSING)
         db_path = self.path.rsplit("/", 2)[0]
@@ -117,7 +117,7 @@ class Space:
             {"name": "metadata", "type": "json", "index": {"type": "INVERTED"}},
             {"name": "embedding", "type": "vector", "dimension": dimension,
              "index": {"type": "HNSW", "params": {"metric_type": "Cosine"}}},
-            *more_fields]}, harmless=(SPACE_EXISTS,))
+            *more_fields], "indexes": indexes}, harmless=(SPACE_EXISTS,))
 
     def drop(self):
         try:
@@ -128,13 +128,13 @@ class Space:
             if self.is_alias():
                 raise VearchctlError(f"{self.name} is an alias; drop the space by its own name") from None
 
-    def upsert(self, documents, more_fields=()):
+    def upsert(self, documents, more_fields=(), indexes=()):
         for at in range(0, len(documents), DOCUMENTS_AT_ONCE):
             batch = [{**one, "embedding": encoded(one["embedding"])} for one in documents[at:at + DOCUMENTS_AT_ONCE]]
             # Only the first batch creates the space: a later one would hide that the earlier ones were dropped with it.
             written = self.ask("upsert", MISSING if at == 0 else (), documents=batch)
             if at == 0 and lacks_space(written):
-                self.create(len(documents[0]["embedding"]), more_fields)
+                self.create(len(documents[0]["embedding"]), more_fields, indexes)
                 written = self.ask("upsert", documents=batch)
             refused = [item for item in written["document_ids"] if item.get("code")]
             if refused:
