@@ -1,4 +1,7 @@
-/** Lists the partitions of the cluster on loopback. `flags: {conf: 'cluster.toml'}` names a cluster by its file instead. */
+/**
+ * Lists the partitions of the cluster on loopback, which has no authentication. `flags: {conf: 'cluster.toml'}` names a
+ * cluster by its file instead.
+ */
 import {Connections, chooseTarget, listPartitions, Session, silentLog, systemEnv} from 'vearchctl'
 
 const target = chooseTarget({
@@ -16,8 +19,10 @@ const session = new Session(connections, {
   stateDirectory: '.',
   interrupt: new AbortController().signal,
 })
-const {rows} = await listPartitions(await session.reading(), {})
+const {rows, warnings} = await listPartitions(await session.reading(), {})
 // biome-ignore lint/suspicious/noConsole: the output of the example
 for (const {db, space, id, leader} of rows) console.log(`${db}/${space}: partition ${id}, leader ${leader}`)
 session.end()
 await connections.close()
+// A record that cannot be read is missing from the rows.
+if (warnings.length > 0) throw new Error(warnings.join('\n'))

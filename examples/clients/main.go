@@ -20,6 +20,7 @@ func main() {
 	check(err)
 
 	index := &models.Index{Name: "picture", Type: "HNSW", Params: &models.IndexParams{MetricType: "L2"}}
+	// Through a router, a refusal of these two calls is no error, as when they run again. The upsert fails if there is no space.
 	check(client.Schema().DBCreator().WithDB(&models.DB{Name: "golang"}).Do(ctx))
 	check(client.Schema().SpaceCreator().WithDBName("golang").WithSpace(&models.Space{
 		Name: "items", PartitionNum: 1, ReplicaNum: 1,
@@ -29,10 +30,13 @@ func main() {
 		},
 	}).Do(ctx))
 
-	_, err = client.Data().Creator().WithDBName("golang").WithSpaceName("items").WithDocs([]interface{}{
+	written, err := client.Data().Creator().WithDBName("golang").WithSpaceName("items").WithDocs([]interface{}{
 		map[string]interface{}{"_id": "lamp", "title": "a lamp", "picture": []float32{0, 1}},
 	}).Do(ctx)
 	check(err)
+	if written.Docs.Data.Total != 1 {
+		log.Fatal("the document was not written")
+	}
 
 	found, err := client.Data().Searcher().WithDBName("golang").WithSpaceName("items").WithLimit(5).
 		WithVectors([]models.Vector{{Field: "picture", Feature: []float32{0, 2}}}).Do(ctx)

@@ -4,11 +4,15 @@
  * 2^53; a parser such as `lossless-json` keeps them.
  */
 const url = 'http://localhost:9001'
+const [dbExists, spaceExists] = [201, 220]
 
 async function ask(path, body) {
   const response = await fetch(`${url}${path}`, {method: 'POST', body: JSON.stringify(body)})
   const {code, msg, data} = await response.json()
-  if (code !== 0) throw new Error(`${path}: ${code} ${msg}`)
+  if (![0, dbExists, spaceExists].includes(code)) throw new Error(`${path}: ${code} ${msg}`)
+  // Single documents and partitions can fail in an answer with the code 0.
+  const failed = data?.failed_partitions ?? data?.document_ids?.filter((one) => one.code) ?? []
+  if (failed.length > 0) throw new Error(`${path}: ${JSON.stringify(failed)}`)
   return data
 }
 

@@ -4,6 +4,7 @@ from urllib.request import Request, urlopen
 from urllib.error import HTTPError
 
 URL = "http://localhost:9001"
+DB_EXISTS, SPACE_EXISTS = 201, 220
 
 
 def ask(path, body=None):
@@ -12,9 +13,14 @@ def ask(path, body=None):
         answer = json.load(urlopen(request))
     except HTTPError as error:
         answer = json.load(error)
-    if answer["code"] != 0:
+    if answer["code"] not in (0, DB_EXISTS, SPACE_EXISTS):
         raise RuntimeError(f"{path}: {answer['code']} {answer['msg']}")
-    return answer.get("data")
+    data = answer.get("data") or {}
+    # Single documents and partitions can fail in an answer with the code 0.
+    failed = data.get("failed_partitions") or [one for one in data.get("document_ids", []) if one.get("code")]
+    if failed:
+        raise RuntimeError(f"{path}: {failed}")
+    return data
 
 
 names = {"db_name": "python", "space_name": "items"}
