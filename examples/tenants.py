@@ -76,7 +76,7 @@ def load():
         errors.append(error)
 
 
-loader = threading.Thread(target=load)
+loader = threading.Thread(target=load, daemon=True)  # ends with the program if a call below fails
 loader.start()
 time.sleep(0.3)
 space.send("POST", f"{space.path}/fields", {"fields": [{"name": "is_public", "type": "bool", "index": {"type": "BITMAP"}}]})
