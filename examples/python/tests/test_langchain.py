@@ -60,9 +60,10 @@ async def test_relevance_with_words_is_a_share_of_the_best_score(store):
 
 
 @pytest.mark.parametrize("fields", [["text"], ["metadata"], ["n"]])
-def test_fields_are_refused(store, fields):
+def test_fields_must_make_a_document(store, fields):
+    assert store.similarity_search("east", fields=["text", "metadata"]) == store.similarity_search("east")
     for search in (store.similarity_search, store.max_marginal_relevance_search, store.similarity_search_with_relevance_scores):
-        with pytest.raises(ValueError, match="takes no fields"):
+        with pytest.raises(ValueError, match="must include text and metadata"):
             search("east", fields=fields)
 
 

@@ -49,7 +49,7 @@ def mmr_of(k, fetch_k, lambda_mult):
 
 
 class VearchctlStore(VectorStore):
-    """Further keyword arguments of a search are keys of the REST request, such as `index_params` or `group_by`, but not `fields`."""
+    """Further keyword arguments of a search are keys of the REST request, such as `index_params` or `group_by`."""
 
     def __init__(self, space: Space, embedding):
         self.space, self.embedding = space, embedding
@@ -84,8 +84,8 @@ class VearchctlStore(VectorStore):
         return True
 
     def similarity_search_with_score_by_vector(self, embedding, k=4, filter=None, **more):
-        if more.get("fields"):
-            raise ValueError("a search takes no fields: a Document always has its text and all its metadata")
+        if more.get("fields") and not {"text", "metadata"} <= set(more["fields"]):
+            raise ValueError("fields must include text and metadata, because a Document has both")
         return [(document_of(hit), hit["_score"]) for hit in self.space.search(k, embedding, filters=filter_of(filter), **more)]
 
     def similarity_search_with_score(self, query, k=4, filter=None, *, hybrid=False, **more):
