@@ -303,9 +303,10 @@ export class Scatter {
     )
   }
 
+  /** A leader that is cut off from etcd alone loses its lease, but goes on leading. The record of its failure has its address. */
   #hinted({facts: {leader}}: CodedError, refused: ReadonlySet<NodeId>): Server | undefined {
-    const isWorthAsking = typeof leader === 'number' && !refused.has(nodeId(leader))
-    return isWorthAsking ? this.parts.view.servers.get(nodeId(leader)) : undefined
+    if (typeof leader !== 'number' || refused.has(nodeId(leader))) return undefined
+    return this.parts.view.servers.get(nodeId(leader)) ?? this.parts.view.failServers.get(nodeId(leader))?.server
   }
 
   /** The partition's own record names the leader; the copy in the space only names the replicas. */

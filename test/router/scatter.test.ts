@@ -224,6 +224,16 @@ describe('a write', () => {
     expect(bench.nodes.get(two)?.calls).toBe(0)
   })
 
+  test('follows the hint to a leader that has lost its lease', async () => {
+    await bench.node(one)
+    ;(await bench.node(two)).notLeader(one)
+    await bench.partition([one, two], one)
+    await bench.put(bench.keys.failServer(one), {nodeID: one, time_stamp: 1, server: bench.view.servers.get(one)})
+    const {revision} = await bench.store.transact({then: [{type: 'delete', key: bench.keys.server(one)}]})
+    await bench.view.whenAtLeast(revision)
+    expect(await write(bench.scatter())).toBe(1)
+  })
+
   test('follows hints to servers that it has not asked yet', async () => {
     const ids = [one, two, three, four, five]
     for (const [index, id] of ids.entries()) {

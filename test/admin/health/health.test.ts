@@ -20,6 +20,17 @@ test.each<[string, Change, string, writable: string, readable: string]>([
   ['an empty server failed', (cluster) => cluster.fail(4), 'DEGRADED', '2/2', '2/2'],
   ['a frozen follower', (cluster) => cluster.noAnswer(3, 'late'), 'DEGRADED', '2/2', '2/2'],
   ['a leader that is late', (cluster) => cluster.noAnswer(1, 'late'), 'UNKNOWN', '1/2', '2/2'],
+  ['a leader that does not reach etcd', (cluster) => cluster.loseLease(1, 40), 'UNKNOWN', '1/2', '2/2'],
+  [
+    'a majority that needs a follower which does not reach etcd',
+    (cluster) => {
+      cluster.loseLease(3, 40)
+      cluster.noAnswer(2, 'unreachable')
+    },
+    'CRITICAL',
+    '1/2',
+    '2/2',
+  ],
   ['a leader that refuses connections', (cluster) => cluster.noAnswer(1, 'unreachable'), 'CRITICAL', '1/2', '2/2'],
   [
     'all servers are late',

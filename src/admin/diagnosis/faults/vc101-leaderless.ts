@@ -11,6 +11,7 @@ import {
 import {isElecting, lacksDocuments, servingPartitions} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {type Contact, contactWith} from '../../snapshot/states/node-state.js'
+import {contactInGroup} from '../../snapshot/states/partition-health.js'
 import {
   type Cause,
   cause,
@@ -54,7 +55,7 @@ export const vc101 = doctorCheck({
       const {id, record, listing, raft} = observed
       const recorded = record?.value.leader_name || null
       const leader = raft === null ? recorded : raft.leader
-      if (leader !== null && contactWith(leader, snapshot) !== 'down') continue
+      if (leader !== null && contactInGroup(leader, observed, snapshot) !== 'down') continue
       const replicas = votingReplicas(observed)
       const withContact = (contact: Contact) => replicas.filter((node) => contactWith(node, snapshot) === contact)
       const [dead, unreachable] = [withContact('down'), withContact('unreachable')]

@@ -12,7 +12,7 @@ export const vc159 = doctorCheck({
   severity: 'warning',
   title: 'server that has just lost its lease',
   explanation:
-    'Routers send no requests to a server without a lease. It registers again by itself as soon as it reaches etcd. After 30 seconds it counts as down, and its partitions are reported. Its log says why the lease was lost.',
+    'Routers send a server without a lease only the requests that need it as the leader of other replicas. It registers again by itself as soon as it reaches etcd. After 30 seconds it counts as down, and its partitions are reported. Its log says why the lease was lost.',
   needs: ['metadata', 'nodes'],
   check: (snapshot) =>
     [...snapshot.nodes, ...snapshot.failedNodes]

@@ -79,21 +79,33 @@ export function partitionHealth(observed: ObservedPartition, snapshot: ClusterSn
   if (observed.broken === null && damagedSpaceOf(observed, snapshot.metadata) !== null)
     return {...unknownHealth, reason: say('state.unreadableSpace')}
   const contact: ContactWith = (node) => contactWith(node, snapshot)
-  const [state, reason] = stateOf(observed, contact, snapshot.settings.raftDiffCount)
-  return {state, reason, writable: isWritable(observed, contact), readable: isReadable(observed, contact)}
+  const inGroup: ContactWith = (node) => contactInGroup(node, observed, snapshot)
+  const [state, reason] = stateOf(observed, contact, inGroup, snapshot.settings.raftDiffCount)
+  return {state, reason, writable: isWritable(observed, inGroup), readable: isReadable(observed, contact)}
+}
+
+/**
+ * As `contactWith`, for raft: a server that lacks only its lease still votes. If it leads, the other replicas name it to
+ * the routers, but the snapshot does not have its report.
+ */
+export function contactInGroup(node: NodeId, observed: ObservedPartition, snapshot: ClusterSnapshot): Contact {
+  const leader = observed.raft?.leader ?? null
+  if (leader === null || absenceOf(node, snapshot) !== 'withoutLease' || isolatedMembers(observed).includes(node))
+    return contactWith(node, snapshot)
+  return node === leader ? 'late' : 'up'
 }
 
 type ContactWith = (node: NodeId) => Contact
 type Verdict = readonly [PartitionState, Message | null]
 
 /** A replica that lacks more than `lagMax` log entries is behind. */
-function stateOf(observed: ObservedPartition, contact: ContactWith, lagMax: number): Verdict {
+function stateOf(observed: ObservedPartition, contact: ContactWith, inGroup: ContactWith, lagMax: number): Verdict {
   const {listing, isRemoved, record, broken, raft} = observed
   if (broken !== null && raft === null) return ['unknown', say('state.unreadable')]
   if (listing === null) return ['orphan', say(isRemoved ? 'state.removed' : 'state.orphan')]
   if (!isServing(observed) && record === null) return ['leaderless', say('state.creating')]
   const [placed, replicas] = [intendedReplicas(observed), membersIn(observed)]
-  const isDown = (node: NodeId) => contact(node) === 'down'
+  const isDown = (node: NodeId) => inGroup(node) === 'down'
   const dead = replicas.filter(isDown)
   // Without raft's status, it is unknown which of two lists is right.
   const others = raft === null ? placed.filter((node) => !replicas.includes(node)) : []
@@ -128,7 +140,7 @@ function membersIn(observed: ObservedPartition): readonly NodeId[] {
 export function presentLeader(observed: ObservedPartition, snapshot: ClusterSnapshot): NodeId | null {
   const leader = electedLeader(observed)
   if (leader === null || observed.isRemoved || openingError(leader, observed) !== null) return null
-  return absenceOf(leader, snapshot) !== null && contactWith(leader, snapshot) === 'down' ? null : leader
+  return absenceOf(leader, snapshot) !== null && contactInGroup(leader, observed, snapshot) === 'down' ? null : leader
 }
 
 /** Why the replica on this node does not run; null if it does. */
