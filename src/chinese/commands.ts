@@ -66,6 +66,8 @@ export const commandsChinese = {
   'the latest revision is {}': '最新的修订版本是 {0}',
   'unknown word: {}': '未知的词：{0}',
   'to list all words: vearchctl explain': '列出所有词：vearchctl explain',
+  'vearchctl health --explain says why; to wait longer: --timeout 10m':
+    '原因见 vearchctl health --explain；如需等待更久：--timeout 10m',
   'the cluster is not {}: {}': '集群未达到 {0}：{1}',
   'example: http://10.0.0.4:2390': '例如：http://10.0.0.4:2390',
   'to delete its master record: vearchctl meta delete {}': '删除其 master 记录：vearchctl meta delete {0}',

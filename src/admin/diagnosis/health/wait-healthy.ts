@@ -24,6 +24,6 @@ export async function waitHealthy(session: Session, wanted: 'ok' | 'degraded'): 
   options.interrupt.throwIfAborted()
   const state = last?.word ?? 'its metadata cannot be read'
   throw new CodedError('NOT_YET', sentence`the cluster is not ${wanted}: ${state}`, {
-    hint: 'vearchctl health --explain',
+    hint: sentence`vearchctl health --explain says why; to wait longer: --timeout 10m`,
   })
 }
