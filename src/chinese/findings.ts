@@ -361,8 +361,8 @@ export const findingsChinese = {
   'A cluster stores documents on its partition servers alone. Without one, no space can be created.':
     '集群只在分区服务器上存储文档。没有分区服务器就无法创建空间。',
   'a certificate expires or has expired': '证书即将过期或已过期',
-  'A certificate that a process presents, or that of its authority, expires within 30 days or has expired. Replace the files that [tls] names on that machine: the process uses them within seconds, without a restart. Masters and routers present a certificate only with tls.http; their metric has its expiry in any case.':
-    '某个进程出示的证书或其签发机构的证书将在 30 天内过期，或已经过期。请在该机器上替换 [tls] 指定的文件：进程会在几秒内启用新文件，无需重启。master 和 router 仅在设置 tls.http 时出示证书；其指标始终包含证书的过期时间。',
+  'A certificate that a process uses, or that of its authority, expires within 30 days or has expired. Replace cert_file and key_file on that machine: the process uses them within seconds, without a restart. For a new authority, first add it to ca_file on all machines and restart all nodes, because etcd and its clients read that file only at their start.':
+    '某个进程使用的证书或其颁发机构的证书将在 30 天内过期，或已经过期。请替换那台机器上的 cert_file 和 key_file：进程会在几秒内使用它们，无需重启。如需更换颁发机构，请先在所有机器上把它加入 ca_file 并重启所有节点，因为 etcd 及其客户端只在启动时读取该文件。',
   'the certificate {name} expires at {at}, within {days} {days|day|days}: replace its file':
     '证书 {name} 将于 {at} 过期（{days} 天之内）：请替换其文件',
   'the certificate {name} expired at {at}: open connections work, but no new one can be made until its file is replaced':
@@ -380,8 +380,8 @@ export const findingsChinese = {
     '{all} 个 master 中有 {count} 个无响应，etcd 已失去多数派：在它们恢复之前，无法更改空间或账户，故障的服务器不会被替换，服务器和 router 也无法启动；若它们的磁盘已丢失，请参阅 vearchctl master etcd recover --help',
   'node {node} has failed every {call} for {time}, {count} in all: {error}':
     '节点 {node} 的所有 {call} 已持续失败 {time}，共 {count} 次：{error}',
-  'node {node} applies no new entries: its engine or its disk hangs, or the disk is full':
-    '节点 {node} 不再应用新的日志条目：引擎或磁盘卡住，或磁盘已满',
+  'node {node} applies no new entries: its engine or its disk is slow or hangs, or the disk is full':
+    '节点 {node} 不再应用新的日志条目：引擎或磁盘很慢或卡住，或磁盘已满',
   'replica that does not serve': '副本无法提供服务',
   'The server answers commands, but this replica has failed all reads or all writes for 10 seconds, or applies no entries. Its disk may hang, a thread of its engine may be stuck, or the machine may be overloaded. Read its log, and look at `vearchctl requests list`. If the replica leads and there are others, `vearchctl partitions transfer-leader` brings writes back. A restart of the server loses no acknowledged write.':
     '服务器能响应命令，但这个副本的所有读取或所有写入已持续失败 10 秒，或者它不再应用日志条目。可能是磁盘卡住、引擎的某个线程卡住，或机器过载。请查看它的日志和 `vearchctl requests list`。如果它是主副本且还有其他副本，`vearchctl partitions transfer-leader` 可以恢复写入。重启服务器不会丢失已确认的写入。',
@@ -397,8 +397,8 @@ export const findingsChinese = {
   'it runs, but its lease has expired: it does not reach etcd, or was too busy to renew the lease':
     '它在运行，但租约已过期：它连不上 etcd，或因繁忙而未能续约',
   'server that has just lost its lease': '刚失去租约的服务器',
-  'Routers send no requests to a server without a lease. It registers again by itself as soon as it reaches etcd. After 30 seconds it counts as down, and its partitions are reported. Its log says why the lease was lost.':
-    '路由节点不会向没有租约的服务器发送请求。它一连上 etcd 就会自行重新注册。30 秒后它被视为宕机，其分区会被报告。它的日志说明了失去租约的原因。',
+  'Routers send a server without a lease only the requests that need it as the leader of other replicas. It registers again by itself as soon as it reaches etcd. After 30 seconds it counts as down, and its partitions are reported. Its log says why the lease was lost.':
+    '对于没有租约的服务器，路由节点只发送那些需要它作为主副本来处理的请求。它一连上 etcd 就会自行重新注册。30 秒后它被视为宕机，其分区会被报告。它的日志说明了失去租约的原因。',
   'raft port that other servers do not reach': '其他服务器连不上的 raft 端口',
   'Servers send heartbeats to ps.raft_heartbeat_port of each other, and entries to ps.raft_replicate_port. This server answers commands, but the named servers cannot connect to one of these ports. If several fail to reach it, look for a firewall rule on its machine; if one fails to reach several, on that one. A leader that is cut off in this way steps down if the others can lead without it.':
     '服务器之间通过 ps.raft_heartbeat_port 发送心跳，通过 ps.raft_replicate_port 发送日志条目。这台服务器能响应命令，但列出的服务器连不上其中一个端口。如果多台服务器都连不上它，请检查它所在机器的防火墙规则；如果一台服务器连不上多台，请检查那一台。以这种方式被隔断的主副本会主动让位，前提是其他副本没有它也能选出主副本。',

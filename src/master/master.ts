@@ -15,11 +15,13 @@
  * `replicas/replica-change-runner.ts`, `repartition/partition-changes.ts`, then
  * one file per noun. The REST routes are in `http/routes/master.ts`.
  */
+
 import type {GlobalConfig, MasterConfig, PsConfig} from '../config/config.js'
 import type {BuildVersion} from '../entity/server.js'
 import type {Clock} from '../env/clock.js'
 import type {Disk} from '../env/disk.js'
 import type {Log} from '../env/log.js'
+import type {Expiry} from '../env/net/certificate.js'
 import {nodeRequest} from '../env/net/node-request.js'
 import type {StartedWith} from '../env/process/own-process.js'
 import type {Random} from '../env/random.js'
@@ -95,6 +97,8 @@ export interface MasterOptions {
   readonly self: MasterConfig
   readonly startedWith?: StartedWith | null
   readonly version: BuildVersion
+  /** Its certificate, for `GET /`; absent if it uses none, or presents it by HTTPS. */
+  readonly certificate?: (() => Expiry) | undefined
   /** For the requests that routers serve; by default without TLS. */
   readonly askRouter?: AskRouter
   readonly continueRestart?: ContinueRestart | undefined

@@ -74,7 +74,7 @@ export function engineMetrics(runtime: ThreadedRuntime): MetricSource {
 }
 
 export function tlsMetrics(tls: Tls): MetricSource {
-  return (sample) => sample('vearch_tls_certificate_expiry_timestamp_seconds', tls.expiresAtMs() / 1_000, {})
+  return (sample) => sample('vearch_tls_certificate_expiry_timestamp_seconds', tls.expiry().expiresAtMs / 1_000, {})
 }
 
 function replicaMetrics(replica: PartitionReplica, db: string, nodeId: NodeId, sample: MetricSample): void {

@@ -81,6 +81,7 @@ export async function startMaster(
     startedWith,
     version,
     askRouter: asked,
+    certificate: unseenCertificate(parts, !config.global.self_manage_etcd),
     continueRestart,
   })
   const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config), process: parts.process})
@@ -104,6 +105,11 @@ export async function startMaster(
     stop: () => closeApp(app),
   })
   return `master ${httpTls === undefined ? 'http' : 'https'}://${self.address}:${self.api_port}`
+}
+
+/** Without HTTPS, a role still needs its certificate to call partition servers with `mutual`, or for its etcd. */
+function unseenCertificate({config, tls, httpTls}: NodeParts, runsEtcd: boolean) {
+  return httpTls === undefined && (runsEtcd || config.tls?.mutual) ? tls?.expiry : undefined
 }
 
 export interface Engines {
@@ -174,6 +180,7 @@ export async function startRouter(parts: NodeParts, {console, shared}: RouterSta
     ...{config, env, store, keys, rpc: direct, send, version, hostZone},
     startedWith: parts.process?.startedWith ?? null,
     tracing: tracing?.router,
+    certificate: unseenCertificate(parts, false),
   })
   const app = routerApp(router, {
     console,

@@ -3,6 +3,7 @@
  * open keep the old one. Files that cannot be used, because they are only half written or do not belong together, change
  * nothing until they can.
  */
+import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import type {TlsConfig} from '../config/config.js'
 import type {Env} from '../env/env.js'
@@ -34,6 +35,7 @@ export class TlsRenewal {
     const {clock, disk, log} = this.env
     const {signal} = this.#stopping
     let known: string | null = null
+    let knownCa: Uint8Array | null = null
     while (!signal.aborted) {
       try {
         const certificates = await tlsCertificates(disk, this.config)
@@ -43,7 +45,12 @@ export class TlsRenewal {
           this.tls.renew(certificates)
           log.info('tls.renewed', {certificate: this.config.cert_file})
         }
+        if (knownCa !== null && Buffer.compare(ca, knownCa) !== 0)
+          log.warn('tls.authority.changed', {
+            hint: 'restart this node: etcd and its clients read ca_file only at their start',
+          })
         known = found
+        knownCa = ca
       } catch (thrown) {
         log.warn('tls.not-renewed', {error: (thrown as Error).message})
       }

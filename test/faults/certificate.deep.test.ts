@@ -1,4 +1,4 @@
-import {readFile} from 'node:fs/promises'
+import {appendFile, readFile} from 'node:fs/promises'
 import {expect} from 'vitest'
 import {Authority} from '../harness/certificates.js'
 import {until} from '../harness/until.js'
@@ -16,6 +16,8 @@ test('a certificate is named before and after it expires, and renewing it needs 
 
     await authority.renew('node', 10)
     await operator.says(['doctor', 'VC152'], /VC152 +warning +node 1 .*CN=node expires at .* within 10 days/)
+    // Its etcd uses the certificate, although the master serves no HTTPS.
+    await operator.says(['doctor', 'VC152'], /VC152 +warning +master .*CN=node expires at .* within 10 days/)
     await operator.says(['health'], /^OK /m)
     await until('the metric shows the new certificate', async () => (await daysLeftByMetric(under)) === 10)
 
@@ -35,6 +37,11 @@ test('a certificate is named before and after it expires, and renewing it needs 
     await authority.renew('node', 365)
     await operator.isHealthyAfter('a new certificate')
     expect((await operator.run('doctor', 'VC152')).code).toBe(0)
+
+    await appendFile(authority.ca_file, await readFile(authority.ca_file))
+    const asksForRestart = async () =>
+      /tls\.authority\.changed.*restart/.test((await operator.run('node', 'logs', '1')).stdout)
+    await until('the server asks for a restart', asksForRestart, 30_000)
   } finally {
     await under.stop()
     await authority.remove()

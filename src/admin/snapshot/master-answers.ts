@@ -6,7 +6,13 @@ import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {objectsAmong} from '../session/loose-json.js'
 import {type Answer, answered, failed, type Source, unanswered} from './answer.js'
-import type {MasterReport, NodeReport, ReportedMember, ReportedMemberErrors} from './reports.js'
+import {
+  certificateIn,
+  type MasterReport,
+  type NodeReport,
+  type ReportedMember,
+  type ReportedMemberErrors,
+} from './reports.js'
 
 /**
  * One master. `get` returns the `data` of the response envelope, with 64-bit integers intact. It rejects if the master
@@ -51,7 +57,8 @@ export async function masterReport(
     const version = isObject(data.version) ? String(data.version.build_version ?? '') : ''
     const aheadMs = clockMs === null ? null : clockMs - clock.wallMs()
     const memberErrors = memberErrorsIn((stats ?? (isStoreUp ? await askStats() : null))?.data)
-    return answered({cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}, source)
+    const report = {cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}
+    return answered({...report, ...certificateIn(data)}, source)
   } catch (thrown) {
     return failed(thrown, source)
   }

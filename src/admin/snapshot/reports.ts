@@ -27,6 +27,13 @@ export interface RouterReport {
   readonly version: string
   /** Absent if the router does not tell, as those of Vearch and of earlier versions. */
   readonly unreached?: readonly UnreachedServer[]
+  readonly certificate?: Expiry
+}
+
+/** The certificate that a master or router without HTTPS names in its answer to `GET /`. */
+export function certificateIn(data: unknown): {readonly certificate?: Expiry} {
+  const {name, expiresAtMs} = Object(Object(data).certificate)
+  return typeof expiresAtMs === 'number' ? {certificate: {name: String(name), expiresAtMs}} : {}
 }
 
 /** Reads what a router answers to `GET /`. */
@@ -36,6 +43,7 @@ export function routerReportIn(data: unknown): RouterReport {
     cluster: String(name),
     version: isObject(version) ? String(version.build_version ?? '') : String(version),
     ...(Array.isArray(unreached) ? {unreached} : {}),
+    ...certificateIn(data),
   }
 }
 
@@ -44,6 +52,7 @@ export interface MasterReport {
   /** The cluster that the master serves. */
   readonly cluster: string
   readonly version: string
+  readonly certificate?: Expiry
   readonly members: readonly ReportedMember[]
   /** Alarms and connection failures of etcd's members. Empty if the master does not report them. */
   readonly memberErrors: readonly ReportedMemberErrors[]

@@ -78,7 +78,8 @@ export function dial(
       },
       closed(cause) {
         if (phase === 'open') return events.closed(cause)
-        fail(notSent(address, cause?.message ?? 'the connection was closed during authentication', cause))
+        const advice = tls?.cert === undefined ? '' : '; check that cert_file is valid and signed by ca_file'
+        fail(notSent(address, cause?.message ?? `the connection was closed during authentication${advice}`, cause))
       },
     })
     const timer = env.clock.after(connectTimeoutMs, () =>

@@ -1,6 +1,6 @@
 /** The TLS settings of both ends of a connection. */
 import {createSecureContext, type SecureContextOptions} from 'node:tls'
-import {expiryOf} from './certificate.js'
+import {type Expiry, expiryOf} from './certificate.js'
 import type {TlsDialOptions, TlsListenOptions} from './network.js'
 
 export interface Tls {
@@ -9,8 +9,8 @@ export interface Tls {
   readonly listen: TlsListenOptions
   /** For HTTP, where clients with a password need no certificate and may use TLS 1.2. */
   readonly listenHttp: TlsListenOptions
-  /** When the certificate in use expires, in wall-clock milliseconds. */
-  expiresAtMs(): number
+  /** Of the certificate in use. */
+  expiry(): Expiry
   /** Uses other certificates for new connections. Throws, and changes nothing, if they are invalid. */
   renew(certificates: Certificates): void
 }
@@ -43,7 +43,7 @@ export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, v
   const dialWith = ({ca, ...own}: Certificates) => tlsToDial({ca, own: isOwnNeeded ? own : null, verifyHost})
   const context = checkedContext(certificates)
   const dial = dialWith(certificates)
-  let {expiresAtMs} = expiryOf(certificates.cert)
+  let expiry = expiryOf(certificates.cert)
   const listeners = new Set<(context: SecureContextOptions) => void>()
   let newest = context
   const onRenewed = (use: (context: SecureContextOptions) => void) => {
@@ -61,10 +61,10 @@ export function tlsOf(certificates: Certificates, {mutual, httpMutual = false, v
     dial,
     listen: {...listenWith(mutual), minVersion: 'TLSv1.3', handshakeTimeout: handshakeTimeoutMs},
     listenHttp: {...listenWith(httpMutual), minVersion: 'TLSv1.2', handshakeTimeout: httpHandshakeTimeoutMs},
-    expiresAtMs: () => expiresAtMs,
+    expiry: () => expiry,
     renew(renewed) {
       newest = checkedContext(renewed)
-      expiresAtMs = expiryOf(renewed.cert).expiresAtMs
+      expiry = expiryOf(renewed.cert)
       Object.assign(dial, dialWith(renewed))
       for (const use of listeners) use(newest)
     },

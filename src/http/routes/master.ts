@@ -100,7 +100,7 @@ function processRoutes({registration, options}: Master): RouteSpec[] {
       path: '/',
       auth: 'none',
       errorStatus: 500,
-      handler: () => ({name: config.global.name, version}),
+      handler: () => ({name: config.global.name, version, certificate: options.certificate?.()}),
     },
     {
       method: 'POST',

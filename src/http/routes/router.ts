@@ -202,6 +202,7 @@ function processRoutes({options, unreachedServers}: Router): RouteSpec[] {
       name: config.global.name,
       version,
       vector_formats: ['array', 'base64'],
+      certificate: options.certificate?.(),
       ...(query.ping === 'true' ? {unreached: await unreachedServers()} : {}),
     })),
     // Accepted because clients send it. It switches timings in Vearch's log, which do not exist here.

@@ -17,12 +17,17 @@ export const vc152 = doctorCheck({
   severity: 'warning',
   title: 'a certificate expires or has expired',
   explanation:
-    'A certificate that a process presents, or that of its authority, expires within 30 days or has expired. Replace the files that [tls] names on that machine: the process uses them within seconds, without a restart. Masters and routers present a certificate only with tls.http; their metric has its expiry in any case.',
+    'A certificate that a process uses, or that of its authority, expires within 30 days or has expired. Replace cert_file and key_file on that machine: the process uses them within seconds, without a restart. For a new authority, first add it to ca_file on all machines and restart all nodes, because etcd and its clients read that file only at their start.',
   needs: ['nodes'],
   isInHealth: true,
   restsOnAnswers: true,
-  *check({certificates = [], takenAtMs}): Iterable<Found> {
-    for (const {name, expiresAtMs, source} of certificates) {
+  *check({certificates = [], masters, routers, takenAtMs}): Iterable<Found> {
+    const named = [...masters, ...routers.values()].flatMap((answer) =>
+      answer.answered && answer.value.certificate
+        ? ({...answer.value.certificate, source: answer.source} as PresentedCertificate)
+        : [],
+    )
+    for (const {name, expiresAtMs, source} of [...certificates, ...named]) {
       const leftMs = expiresAtMs - takenAtMs
       if (leftMs >= warningMs) continue
       const at = new Date(expiresAtMs).toISOString()
