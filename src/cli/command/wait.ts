@@ -4,8 +4,11 @@
  * If the metadata cannot be read for a while, the wait continues, because that may be the very outage that the user is waiting
  * out.
  */
+
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
+import {orAborted} from '../../env/tasks/or-aborted.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {filterRows} from '../output/row-fields.js'
 import type {Result} from '../output/view.js'
@@ -28,10 +31,8 @@ const namedMax = 5
 /** Returns the rows that fulfil the condition. Errors: TIMEOUT with the exit code `timedOut`; USAGE for an invalid expression. */
 export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Waiting): Promise<Result<Row>> {
   const {clock, timeoutMs} = waiting
-  const over = new AbortController()
-  const signal = AbortSignal.any([waiting.signal, over.signal])
   let status: Text = sentence`the cluster did not respond`
-  const poll = async (): Promise<Result<Row>> => {
+  const poll = async (signal: AbortSignal): Promise<Result<Row>> => {
     for (;;) {
       signal.throwIfAborted()
       try {
@@ -46,19 +47,13 @@ export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Wa
       await clock.sleep(everyMs, signal)
     }
   }
-  const timeout = new Promise<never>((_, reject) => {
-    const timer = clock.after(timeoutMs, () => {
-      over.abort()
-      reject(
-        new CodedError('TIMEOUT', sentence`timed out after ${timeoutMs} ms: ${status}`, {
-          exit: 'timedOut',
-          hint: sentence`wait longer with --timeout 10m`,
-        }),
-      )
-    })
-    signal.addEventListener('abort', () => timer.cancel(), {once: true})
-  })
-  return Promise.race([poll(), timeout]).finally(() => over.abort())
+  return withTimeout({clock}, timeoutMs, (late) =>
+    orAborted(poll(AbortSignal.any([waiting.signal, late])), late).catch((thrown: unknown) => {
+      if (!late.aborted) throw thrown
+      const hint = sentence`wait longer with --timeout 10m`
+      throw new CodedError('TIMEOUT', sentence`timed out after ${timeoutMs} ms: ${status}`, {exit: 'timedOut', hint})
+    }),
+  )
 }
 
 function selected<Row>({rows, view}: Result<Row>, {filter, name}: Waiting): readonly Row[] {
