@@ -22,58 +22,36 @@ function pathOf({db, name}: Pick<SpaceRow, 'db' | 'name'>, ...parts: string[]): 
   return [spacePath(db, name), ...parts.map(encodeURIComponent)].join('/')
 }
 
+function addition(space: Pick<SpaceRow, 'db' | 'name'>, list: 'indexes' | 'fields', added: object) {
+  return {method: 'POST', path: pathOf(space, list), body: {[list]: [added]}, after: added} as const
+}
+
+function removal(space: SpaceRow, list: 'indexes' | 'fields', name: string) {
+  return {method: 'DELETE', path: pathOf(space, list, name), isDestructive: true} as const
+}
+
 export function addIndex(space: SpaceRow, index: IndexSpec): MasterRequest {
   const step = `add the index ${index.name} to ${space.db}/${space.name}`
-  return {
-    action: 'space index add',
-    step,
-    method: 'POST',
-    path: pathOf(space, 'indexes'),
-    body: {indexes: [index]},
-    after: index,
-  }
+  return {action: 'space index add', step, ...addition(space, 'indexes', index)}
 }
 
 export function dropIndex(space: SpaceRow, name: string): MasterRequest {
   const step = `drop the index ${name} of ${space.db}/${space.name}; searches and filters that need it will fail`
   const before = indexRows(space).find((index) => index.name === name)
-  return {
-    action: 'space index drop',
-    step,
-    method: 'DELETE',
-    path: pathOf(space, 'indexes', name),
-    before,
-    isDestructive: true,
-  }
+  return {action: 'space index drop', step, ...removal(space, 'indexes', name), before}
 }
 
 const ofFields = {needs: ['changeFields']} as const
 
 export function addField(space: Pick<SpaceRow, 'db' | 'name'>, field: Pick<FieldSpec, 'name'>): MasterRequest {
   const step = `add the field ${field.name} to ${space.db}/${space.name}`
-  return {
-    action: 'space fields add',
-    step,
-    method: 'POST',
-    path: pathOf(space, 'fields'),
-    body: {fields: [field]},
-    after: field,
-    ...ofFields,
-  }
+  return {action: 'space fields add', step, ...addition(space, 'fields', field), ...ofFields}
 }
 
 export function dropField(space: SpaceRow, name: string): MasterRequest {
   const step = `drop the field ${name} of ${space.db}/${space.name}, with its values and indexes`
   const before = space.record.fields.find((field) => field.name === name)
-  return {
-    action: 'space fields drop',
-    step,
-    method: 'DELETE',
-    path: pathOf(space, 'fields', name),
-    before,
-    isDestructive: true,
-    ...ofFields,
-  }
+  return {action: 'space fields drop', step, ...removal(space, 'fields', name), before, ...ofFields}
 }
 
 export function widenField(
