@@ -57,23 +57,23 @@ export function closer(file: DiskFile | null): () => Promise<void> {
 
 /** Errors: NOT_FOUND. */
 export async function openForReading(disk: Disk, path: string): Promise<DiskFile> {
-  try {
-    return await disk.open(path, {readOnly: true})
-  } catch (thrown) {
-    const isMissing = (thrown as NodeJS.ErrnoException).code === 'ENOENT'
-    const detail = isMissing
-      ? sentence`file ${path} does not exist`
-      : sentence`cannot read ${path}: ${(thrown as Error).message}`
-    throw new CodedError('NOT_FOUND', detail, {cause: thrown})
+  return disk.open(path, {readOnly: true}).catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code !== 'ENOENT') return unreadable(path)(cause)
+    throw new CodedError('NOT_FOUND', sentence`file ${path} does not exist`, {cause})
+  })
+}
+
+/** For `catch`: turns an error of the file system into NOT_FOUND. */
+export function unreadable(path: string): (cause: Error) => never {
+  return (cause) => {
+    throw new CodedError('NOT_FOUND', sentence`cannot read ${path}: ${cause.message}`, {cause})
   }
 }
 
 async function* fileChunks(file: DiskFile, path: string): AsyncGenerator<Buffer> {
   for (let position = 0; ; ) {
     const chunk = Buffer.allocUnsafe(chunkBytes)
-    const length = await file.read(chunk, position).catch((cause: unknown) => {
-      throw new CodedError('NOT_FOUND', sentence`cannot read ${path}: ${(cause as Error).message}`, {cause})
-    })
+    const length = await file.read(chunk, position).catch(unreadable(path))
     if (length === 0) return
     position += length
     yield chunk.subarray(0, length)

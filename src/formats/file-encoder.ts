@@ -43,7 +43,7 @@ async function encoderOf(
     `{${Object.entries(document).map(([name, value]) => `${JSON.stringify(name)}:${jsonOf(value, types.get(name))}`)}}`
   switch (format) {
     case 'jsonl':
-      return new TextEncoding({begin: '', document: (document) => `${objectOf(document)}\n`, end: ''})
+      return textEncoder('', (document) => `${objectOf(document)}\n`)
     case 'json': {
       let before = state === null ? '' : ',\n'
       const document = (each: EncodedDocument) => {
@@ -51,9 +51,13 @@ async function encoderOf(
         before = ',\n'
         return text
       }
-      // only then does a continued list begin with a comma
-      const hasElements = () => before !== ''
-      return new TextEncoding({begin: '[\n', document, end: '\n]\n', hasElements})
+      return {
+        ...textEncoder('[\n', document, '\n]\n'),
+        // A continued list begins with a comma only if it has elements.
+        get state() {
+          return before === '' ? null : Buffer.from([1])
+        },
+      }
     }
     case 'csv':
     case 'tsv': {
@@ -67,7 +71,7 @@ async function encoderOf(
       }
       const line = (values: readonly unknown[]) => `${values.map(cell).join(sign)}\n`
       const document = (each: EncodedDocument) => line(columns.map((column) => tableValue(each, column)))
-      return new TextEncoding({begin: line(columns.map(({name}) => name)), document, end: ''})
+      return textEncoder(line(columns.map(({name}) => name)), document)
     }
     case 'parquet': {
       const {ParquetEncoder} = await import('./parquet-encoder.js')
@@ -85,30 +89,12 @@ async function encoderOf(
   }
 }
 
-class TextEncoding implements FileEncoder {
-  constructor(
-    private readonly parts: {
-      readonly begin: string
-      readonly document: (document: EncodedDocument) => string
-      readonly end: string
-      readonly hasElements?: () => boolean
-    },
-  ) {}
-
-  get state(): Buffer | null {
-    return this.parts.hasElements?.() === true ? Buffer.from([1]) : null
-  }
-
-  async begin(): Promise<Uint8Array> {
-    return Buffer.from(this.parts.begin)
-  }
-
-  async add(documents: readonly EncodedDocument[]): Promise<Uint8Array> {
-    return Buffer.from(documents.map(this.parts.document).join(''))
-  }
-
-  async end(): Promise<Uint8Array> {
-    return Buffer.from(this.parts.end)
+function textEncoder(begin: string, textOf: (document: EncodedDocument) => string, end = ''): FileEncoder {
+  return {
+    state: null,
+    begin: async () => Buffer.from(begin),
+    add: async (documents) => Buffer.from(documents.map(textOf).join('')),
+    end: async () => Buffer.from(end),
   }
 }
 

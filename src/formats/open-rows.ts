@@ -18,14 +18,14 @@ type OutsideWorld = Pick<Env, 'disk' | 'random'>
 
 /** `input` is standard input, if it replaces the file. Errors: NOT_FOUND, USAGE. */
 export async function openRows(
-  {disk, random}: OutsideWorld,
+  env: OutsideWorld,
   path: string,
   options: ReadingOptions,
   input: AsyncIterable<Uint8Array> | null = null,
 ): Promise<RowSource> {
-  const file = await openBytes(disk, path, input)
+  const file = await openBytes(env.disk, path, input)
   try {
-    return await rowsOf({disk, random}, file, options, input !== null)
+    return await rowsOf(env, file, options, input !== null)
   } catch (thrown) {
     await file.close()
     throw thrown
@@ -33,7 +33,7 @@ export async function openRows(
 }
 
 async function rowsOf(
-  {disk, random}: OutsideWorld,
+  env: OutsideWorld,
   file: FileBytes,
   options: ReadingOptions,
   isInput: boolean,
@@ -48,10 +48,10 @@ async function rowsOf(
   const start = file.head.toString('latin1', 0, 4_096).replaceAll('\0', '')
   const text = () => textOfFile(file, options.encoding)
   // A format that is not read from beginning to end needs a file that is unpacked.
-  const fromFile = async <T>(open: (path: string) => Promise<T>): Promise<T> => {
-    const rows = await (isInput || file.isPacked ? spooled({disk, random}, file, open) : open(path))
+  const wholeFile = async (): Promise<DiskFile> => {
+    const whole = await (isInput || file.isPacked ? spooled(env, file) : openForReading(env.disk, path))
     await close()
-    return rows
+    return whole
   }
   switch (format) {
     case 'csv':
@@ -64,31 +64,23 @@ async function rowsOf(
     case 'jsonl': {
       // The name is also given to a list of objects, and to lines that end with CR alone.
       const areLines = format === 'jsonl' && !/^[^[{]{0,3}\[\s*\{|^[^\n]*\}\r\{/.test(start)
-      return Object.assign((areLines ? jsonLineRows : jsonListRows)(text(), path, options.names), {
-        format,
-        bytes,
-        close,
-      })
+      const rows = (areLines ? jsonLineRows : jsonListRows)(text(), path, options.names)
+      return Object.assign(rows, {format, bytes, close})
     }
     case 'npy': {
       const header = matrixHeader(file)
       if (!header.isByColumns) return {format, bytes, close, hasLines: false, ...matrixRows(npyCells(file, header))}
-      const whole = await fromFile((name) => openForReading(disk, name))
+      const whole = await wholeFile()
       const onRows = (rows: number) => (bytes.read = Math.round(((bytes.total ?? 0) * rows) / (header.shape[0] ?? 1)))
-      return {
-        format,
-        bytes,
-        close: closer(whole),
-        hasLines: false,
-        ...matrixRows(npyColumns(whole, path, header), onRows),
-      }
+      const rows = matrixRows(npyColumns(whole, path, header), onRows)
+      return {format, bytes, close: closer(whole), hasLines: false, ...rows}
     }
     case 'fvecs':
     case 'ivecs':
       return {format, bytes, close, hasLines: false, ...matrixRows(vecsVectors(file, format))}
     case 'xlsx':
     case 'npz': {
-      const whole = await fromFile((name) => openForReading(disk, name))
+      const whole = await wholeFile()
       const closeWhole = closer(whole)
       try {
         return {bytes, close: closeWhole, hasLines: false, ...(await archiveRows(whole, file, options))}
@@ -99,7 +91,7 @@ async function rowsOf(
     }
     case 'parquet': {
       const {parquetRows} = await import('./parquet-rows.js')
-      const rows = await parquetRows(await fromFile((name) => openForReading(disk, name)), file.path, bytes)
+      const rows = await parquetRows(await wholeFile(), file.path, bytes)
       return {format, bytes, hasLines: false, ...rows}
     }
   }
@@ -153,12 +145,8 @@ function isWide(head: Buffer): boolean {
   return head.length > 1 && (head[0] === 0) !== (head[1] === 0)
 }
 
-/** Writes the bytes to a temporary file, for a format that is not read from beginning to end. It is gone when `open` has opened it. */
-async function spooled<T>(
-  {disk, random}: OutsideWorld,
-  {chunks}: FileBytes,
-  open: (path: string) => Promise<T>,
-): Promise<T> {
+/** Writes the bytes to a temporary file, for a format that is not read from beginning to end. Its name is removed once it is open. */
+async function spooled({disk, random}: OutsideWorld, {chunks}: FileBytes): Promise<DiskFile> {
   const path = join(tmpdir(), `vearchctl-${random.below(2 ** 47).toString(36)}.tmp`)
   const file = await disk.open(path, {create: true})
   try {
@@ -167,7 +155,7 @@ async function spooled<T>(
       await file.write(chunk, position)
       position += chunk.length
     }
-    return await open(path)
+    return await openForReading(disk, path)
   } finally {
     await file.close()
     await disk.remove(path)

@@ -9,7 +9,7 @@ import {basename, dirname, join, relative, resolve} from 'node:path'
 import {sentence} from '../../../../entity/sentence.js'
 import type {Disk} from '../../../../env/disk.js'
 import {CodedError, tolerating} from '../../../../errors/coded-error.js'
-import {openBytes} from '../../../../formats/file-bytes.js'
+import {openBytes, unreadable} from '../../../../formats/file-bytes.js'
 import {textOfFile} from '../../../../formats/file-text.js'
 import type {Row} from '../../../../formats/row-source.js'
 import type {MasterCalls} from '../../../session/master-calls.js'
@@ -97,13 +97,7 @@ function looksLikeTable(head: string): boolean {
 }
 
 function isFolder(disk: Disk, path: string): Promise<boolean> {
-  return disk.exists(`${path}/.`).catch((cause: Error) => {
-    throw unreadable(path, cause)
-  })
-}
-
-function unreadable(path: string, cause: Error): CodedError {
-  return new CodedError('NOT_FOUND', sentence`cannot read ${path}: ${cause.message}`, {cause})
+  return disk.exists(`${path}/.`).catch(unreadable(path))
 }
 
 /** `format` decides instead of the name of a file. Errors: NOT_FOUND; USAGE, also if a folder has no text files. */
@@ -171,9 +165,7 @@ function sourceName(path: string, isFile: boolean): string {
 /** Follows links, except back to one of the folders `above`. Leaves out hidden names and `node_modules`. */
 async function* filesBelow(disk: Disk, path: string, above: readonly string[]): AsyncGenerator<string> {
   if (!(await isFolder(disk, path))) return yield path
-  const names = await disk.list(path).catch((cause: Error) => {
-    throw unreadable(path, cause)
-  })
+  const names = await disk.list(path).catch(unreadable(path))
   const {inode = ''} = (await disk.stat(path)) ?? {}
   if (above.includes(inode)) return
   for (const name of names) {
