@@ -17,7 +17,7 @@ import {
   spacesOf,
   versionPrefix,
 } from './backup-layout.js'
-import {BlockStore} from './block-store.js'
+import {BlockStore, changedObject} from './block-store.js'
 import type {ObjectStore} from './object-calls.js'
 import {assertStored, blockSizes} from './stored-files.js'
 import {indexedVersions, listedVersions} from './version-index.js'
@@ -63,10 +63,7 @@ export async function readSealedRecord<T>(store: ObjectStore, key: string, field
   const [, found = '0', sha256, name, body = ''] = written.exec(new TextDecoder().decode(content)) ?? []
   if (Number(found) > format) throw tooNew(`${key} in ${store.place}`, Number(found), format)
   if (name === field && sha256Of(body) === sha256) return parseJson(body) as T
-  throw new CodedError(
-    'DATA_CORRUPT',
-    `${key} in ${store.place} is damaged: its content has changed since it was written`,
-  )
+  throw changedObject(store, key)
 }
 
 /** As `readBackup`, for a version that was listed: it only counts as not completed if no record is listed either. */

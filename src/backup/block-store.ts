@@ -34,10 +34,7 @@ export class BlockStore {
     const content = await this.objects.read(key, signal)
     if (content === null) throw new CodedError('DATA_CORRUPT', `${key} in ${this.objects.place} is missing`)
     if ((await sha256Of(content)) === sha256) return content
-    throw new CodedError(
-      'DATA_CORRUPT',
-      `${key} in ${this.objects.place} is damaged: its content has changed since it was written`,
-    )
+    throw changedObject(this.objects, key)
   }
 
   /** Errors: DATA_CORRUPT. */
@@ -57,4 +54,9 @@ export class BlockStore {
 /** Runs beside the event loop, which a large content would hold up. */
 async function sha256Of(content: Uint8Array): Promise<string> {
   return Buffer.from(await crypto.subtle.digest('SHA-256', content as Uint8Array<ArrayBuffer>)).toString('hex')
+}
+
+/** The error for an object whose checksum is wrong. */
+export function changedObject({place}: ObjectStore, key: string): CodedError {
+  return new CodedError('DATA_CORRUPT', `${key} in ${place} is damaged: its content has changed since it was written`)
 }

@@ -7,9 +7,11 @@
  * Numbers are little-endian. The second is that of the entry's application, or an upper bound in a hole. Chunks overlap if a
  * shipment was repeated; the index then has the holes of the latest writer.
  */
+
 import {Buffer} from 'node:buffer'
 import {crc32} from 'node:zlib'
 import {CodedError} from '../../errors/coded-error.js'
+import {changedObject} from '../block-store.js'
 import type {ObjectStore} from '../object-calls.js'
 
 export interface ShippedEntry {
@@ -66,10 +68,8 @@ export async function* shippedEntries(
       throw new CodedError('DATA_CORRUPT', `entry ${next} of the log is missing in ${prefix} in ${store.place}`)
     const chunk = Buffer.from(content.buffer, content.byteOffset, content.length)
     const end = chunk.length - checksumBytes
-    if (end < 0 || chunk.readUInt32LE(end) !== crc32(chunk.subarray(0, end), crc32(found.name))) {
-      const fault = 'is damaged: its content has changed since it was written'
-      throw new CodedError('DATA_CORRUPT', `${prefix}${found.name} in ${store.place} ${fault}`)
-    }
+    if (end < 0 || chunk.readUInt32LE(end) !== crc32(chunk.subarray(0, end), crc32(found.name)))
+      throw changedObject(store, `${prefix}${found.name}`)
     const entries: ShippedEntry[] = []
     for (let at = 0; at < end; ) {
       const payload = chunk.subarray(at + headerBytes, at + headerBytes + chunk.readUInt32LE(at + 4))
