@@ -149,6 +149,11 @@ const etcdRows = {
   password: secretKey({fallback: '', note: 'password of the etcd user'}),
 }
 
+const auxiliaryPorts = (role: 'master' | 'router') => ({
+  pprof_port: optionalPortKey({note: 'accepted but ignored: there is no profiling port', usedBy: [role]}),
+  monitor_port: optionalPortKey({note: 'port for Prometheus (/metrics) and probes (/live, /ready)', usedBy: [role]}),
+})
+
 const masterRows = {
   name: textKey({
     fallback: '',
@@ -177,27 +182,13 @@ const masterRows = {
     ['new', 'existing'],
     (value) => (typeof value === 'string' ? value.toLowerCase() || 'new' : value),
   ),
-  pprof_port: optionalPortKey({
-    note: 'accepted but ignored: there is no profiling port',
-    usedBy: ['master'],
-  }),
-  monitor_port: optionalPortKey({
-    note: 'port for Prometheus (/metrics) and probes (/live, /ready)',
-    usedBy: ['master'],
-  }),
+  ...auxiliaryPorts('master'),
 }
 
 const routerRows = {
   port: portKey({fallback: 9001, note: 'port of the router’s HTTP API, for clients', usedBy: ['router']}),
   rpc_port: optionalPortKey({note: 'accepted but ignored: routers have no RPC service', usedBy: ['router']}),
-  pprof_port: optionalPortKey({
-    note: 'accepted but ignored: there is no profiling port',
-    usedBy: ['router'],
-  }),
-  monitor_port: optionalPortKey({
-    note: 'port for Prometheus (/metrics) and probes (/live, /ready)',
-    usedBy: ['router'],
-  }),
+  ...auxiliaryPorts('router'),
   concurrent_num: positiveKey({
     fallback: 2000,
     note: 'maximum number of simultaneous calls from one process over the network to one partition server; masters make one for each partition that they create',

@@ -65,14 +65,13 @@ export class WrittenFile {
 
   masters(): WrittenSection[] {
     const value = this.#sections.masters
-    if (value === undefined) this.fault('masters', sentence`missing`, sentence`add a [[masters]] entry for each master`)
+    const addOne = sentence`add a [[masters]] entry for each master`
     if (!Array.isArray(value)) {
-      if (value !== undefined)
-        this.fault('masters', sentence`must be a list of tables`, sentence`write [[masters]], with two brackets`)
+      if (value === undefined) this.fault('masters', sentence`missing`, addOne)
+      else this.fault('masters', sentence`must be a list of tables`, sentence`write [[masters]], with two brackets`)
       return []
     }
-    if (value.length === 0)
-      this.fault('masters', sentence`the list is empty`, sentence`add a [[masters]] entry for each master`)
+    if (value.length === 0) this.fault('masters', sentence`the list is empty`, addOne)
     return value.flatMap((element: unknown, index) => {
       const path = `masters[${index}]`
       if (isSection(element)) return [this.#read('masters', path, element)]
