@@ -40,11 +40,6 @@ export interface BegunBackup {
   readonly version_id: string
 }
 
-interface StoredPartitions {
-  readonly space: Space
-  readonly partitions: readonly PartitionSummary[]
-}
-
 /** The maximum number of rounds; a backup takes another one if indexes or partitions have changed meanwhile. */
 const roundsMax = 5
 const backupIdBelow = 2 ** 31
@@ -152,7 +147,7 @@ export class Backups {
     begun: Space,
     {store, request, task}: {readonly store: ObjectStore; readonly request: BackupRequest; readonly task: RunningTask},
     call: Call,
-  ): Promise<StoredPartitions> {
+  ): Promise<Pick<SpaceBackup, 'space' | 'partitions'>> {
     const {version: _, ...source} = name
     const {storage, isFull, bytesPerSecond} = request
     const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}

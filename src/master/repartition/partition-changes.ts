@@ -262,15 +262,15 @@ export class PartitionChanges {
 
   async #whenEnded({id, name, partition_change: begun}: Space, {signal, remainingMs}: Call): Promise<Space> {
     const {view, clock} = this.dependencies
-    const isWaiting = () => {
+    const isUnfinished = () => {
       const now = view.spaces.get(id)
-      return now !== undefined && now.version >= (begun?.id ?? 0) && partitionChangeUnderWay(now)?.id === begun?.id
+      // The view may not have the change yet.
+      return now !== undefined && (now.version < (begun?.id ?? 0) || partitionChangeUnderWay(now)?.id === begun?.id)
     }
-    const isBehind = () => (view.spaces.get(id)?.version ?? Number.POSITIVE_INFINITY) < (begun?.id ?? 0)
-    const isOver = () => (isBehind() || isWaiting() ? undefined : true)
+    const isOver = () => (isUnfinished() ? undefined : true)
     const timeoutMs = Math.max(0, remainingMs() - answerMs)
     await waitForView({view, clock}, isOver, {timeoutMs, signal}).catch(() => {})
-    if (isBehind() || isWaiting()) {
+    if (isUnfinished()) {
       const delay = this.delayOf(id)
       const why = delay === null ? '' : `; the last step failed: ${delay}`
       throw new CodedError('TIMEOUT', `the partitions of space:[${name}] are still being changed${why}`, {
