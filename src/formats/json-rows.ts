@@ -82,13 +82,9 @@ async function* listPieces(
     const isTable = count === 0 && !cutter.hasList
     if (!isTable && cutter.pendingCharacters > objectCharactersMax) throw endless(path, cutter.line)
     if (cutter.pendingCharacters > tableCharactersMax) {
-      throw new CodedError(
-        'USAGE',
-        sentence`${path} is one object of more than 256 MiB, which has to be read as a whole`,
-        {
-          hint: sentence`write a line for each row, for example in pandas: to_json(…, orient='records', lines=True)`,
-        },
-      )
+      const detail = sentence`${path} is one object of more than 256 MiB, which has to be read as a whole`
+      const hint = sentence`write a line for each row, for example in pandas: to_json(…, orient='records', lines=True)`
+      throw new CodedError('USAGE', detail, {hint})
     }
   }
   yield rowsOfWaiting()

@@ -103,13 +103,9 @@ function byLabels(table: Readonly<Record<string, JsonObject>>, path: string): Js
   ]
   const [hasColumnsOutside] = proofs.find(([a, b]) => a !== b) ?? []
   if (hasColumnsOutside === undefined) {
-    throw new CodedError(
-      'USAGE',
-      sentence`${path} does not tell whether ${outer.slice(0, 3).join(', ')} are its rows or its columns`,
-      {
-        hint: sentence`write it in pandas with reset_index().to_json(orient='records')`,
-      },
-    )
+    const detail = sentence`${path} does not tell whether ${outer.slice(0, 3).join(', ')} are its rows or its columns`
+    const hint = sentence`write it in pandas with reset_index().to_json(orient='records')`
+    throw new CodedError('USAGE', detail, {hint})
   }
   if (!hasColumnsOutside) return withIndex(parts, outer)
   const rowOf = (key: string) =>

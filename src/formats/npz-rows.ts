@@ -28,13 +28,9 @@ export async function npzRows(
   const lengths = new Set(arrays.flatMap(({header}) => header.shape[0] ?? []))
   const [rows] = lengths
   if (rows === undefined || lengths.size > 1) {
-    throw new CodedError(
-      'USAGE',
-      sentence`the arrays of ${path} are not the columns of one table: ${names.join(', ')}`,
-      {
-        hint: sentence`choose one with --sheet NAME`,
-      },
-    )
+    const detail = sentence`the arrays of ${path} are not the columns of one table: ${names.join(', ')}`
+    const hint = sentence`choose one with --sheet NAME`
+    throw new CodedError('USAGE', detail, {hint})
   }
   const pieces = async function* (): AsyncGenerator<Row[]> {
     for (let done = 0; done < rows; ) {

@@ -69,15 +69,9 @@ interface Opened {
   readonly bytes: RowSource['bytes']
 }
 
-async function* pieces({
-  path,
-  buffer,
-  metadata: stored,
-  columns,
-  index,
-  bytes,
-}: Opened): AsyncGenerator<Row[], undefined> {
-  const {metadata, cellsOf} = parquetValues(stored)
+async function* pieces(opened: Opened): AsyncGenerator<Row[], undefined> {
+  const {path, buffer, columns, index, bytes} = opened
+  const {metadata, cellsOf} = parquetValues(opened.metadata)
   const rowsOfFile = Number(metadata.num_rows)
   let groupStart = 0
   for (const group of metadata.row_groups) {
@@ -148,13 +142,9 @@ function bufferOf(file: DiskFile, byteLength: number): AsyncBuffer {
 }
 
 function tooLarge(path: string, bytes: bigint): CodedError {
-  return new CodedError(
-    'USAGE',
-    sentence`${path} has a row group of ${bytes >> 20n} MiB, which has to be read as a whole`,
-    {
-      hint: sentence`write it with smaller ones, for example in pandas: to_parquet(…, row_group_size=10000)`,
-    },
-  )
+  const detail = sentence`${path} has a row group of ${bytes >> 20n} MiB, which has to be read as a whole`
+  const hint = sentence`write it with smaller ones, for example in pandas: to_parquet(…, row_group_size=10000)`
+  return new CodedError('USAGE', detail, {hint})
 }
 
 function encrypted(path: string): CodedError {

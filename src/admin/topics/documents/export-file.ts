@@ -172,13 +172,9 @@ async function writePage({file, encoder, vectors}: ExportRun, documents: readonl
   const {name} = vectors.field
   const lacking = documents.find((document) => document[name] === undefined)
   if (lacking !== undefined) {
-    throw new CodedError(
-      'USAGE',
-      sentence`document ${String(lacking._id)} has no vector ${name}, and --vectors needs one in every row`,
-      {
-        hint: `--filter '${name} != null'`,
-      },
-    )
+    const detail = sentence`document ${String(lacking._id)} has no vector ${name}, and --vectors needs one in every row`
+    const hint = `--filter '${name} != null'`
+    throw new CodedError('USAGE', detail, {hint})
   }
   await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
   await vectors.file.append(vectors.encoder.add(documents.map((document) => document[name] as readonly number[])))

@@ -182,13 +182,9 @@ function vectorsIn({name, column, cells: all}: SampledColumn & {column: string},
   const cells = all.filter((cell) => !standsForNothing(cell))
   const shortened = cells.filter((cell) => typeof cell === 'string' && isShortened(cell))
   if (shortened.length * 2 > cells.length) {
-    throw new CodedError(
-      'USAGE',
-      sentence`NumPy shortened the vectors in column ${column} of ${path} with "...": most of their numbers are not in the file`,
-      {
-        hint: sentence`write the file again with to_parquet(), or with lists in place of arrays; to import the rest: --skip ${shellWord(column)}`,
-      },
-    )
+    const detail = sentence`NumPy shortened the vectors in column ${column} of ${path} with "...": most of their numbers are not in the file`
+    const hint = sentence`write the file again with to_parquet(), or with lists in place of arrays; to import the rest: --skip ${shellWord(column)}`
+    throw new CodedError('USAGE', detail, {hint})
   }
   const isNamed = namesVector(name)
   const lists = cells.map((cell) => numbersIn(cell, isNamed)).filter((list) => list !== null)

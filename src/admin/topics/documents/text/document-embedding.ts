@@ -38,13 +38,9 @@ export async function missingVectorField(
   const present = recorded.filter((spec) => from === undefined || String(spec.fields) === String(from))
   for (const spec of present) {
     if ((wish.model ?? spec.model) === spec.model && (url === undefined || spec.url !== undefined)) continue
-    throw new CodedError(
-      'USAGE',
-      sentence`the space embeds ${spec.fields.join(',')} with ${spec.model} (${spec.url ?? 'local'})`,
-      {
-        hint: sentence`vectors of two models cannot be compared: import into another space, or drop the vector field first`,
-      },
-    )
+    const detail = sentence`the space embeds ${spec.fields.join(',')} with ${spec.model} (${spec.url ?? 'local'})`
+    const hint = sentence`vectors of two models cannot be compared: import into another space, or drop the vector field first`
+    throw new CodedError('USAGE', detail, {hint})
   }
   if (present.length > 0 || (from ?? wish.model ?? url) === undefined) return null
   if (from === undefined) throw new CodedError('USAGE', sentence`--model and --embed-url need --embed FIELD`)
