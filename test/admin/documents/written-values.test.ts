@@ -46,6 +46,11 @@ test.each([
   ['2024年4月1日', null, '2024-04-01T00:00:00Z'],
   ['1711929600', null, '2024-04-01T00:00:00Z'],
   ['1711929600123', null, '2024-04-01T00:00:00.123Z'],
+  ['3. Januar 2024', null, '2024-01-03T00:00:00Z'],
+  ['Sept 3, 2024', null, '2024-09-03T00:00:00Z'],
+  ['3 Decks 2024', null, null],
+  ['2024-04-01 13:00 AM', null, null],
+  ['2024-04-01 37:00 PM', null, null],
   ['31/4/2024', 'dmy', null],
   ['1/4/2024', null, null],
   ['soon', null, null],
@@ -69,6 +74,7 @@ describe('a file shows its conventions', () => {
     [cells(long, '1.234'), ',', null],
     [cells(date, '01/02/2024', '13/02/2024'), '.', 'dmy', ['either']],
     [cells(date, '01/02/2024', '02/13/2024'), '.', 'mdy', ['either']],
+    [cells(date, '01/1/2024'), '.', null, ['either']],
     [cells(date, '2024-01-02', '02/02/2024'), '.', null, ['either']],
   ])('%#', (written, decimal, dates, undecided = undefined) => {
     expect(conventionsOf(written, none, false)).toEqual({decimal, dates, undecided})

@@ -7,7 +7,21 @@ import {parseDate, renderDate} from '../../../entity/date.js'
 
 export type DateOrder = 'dmy' | 'mdy'
 
-const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
+/** The English names, and those of other languages that begin with the same three letters. They may be abbreviated. */
+const months = [
+  ['january', 'januari', 'janvier', 'janeiro'],
+  ['february', 'februari', 'febrero', 'febbraio'],
+  ['march', 'mars', 'marts', 'marzo', 'março'],
+  ['april', 'aprile'],
+  ['may', 'mayo'],
+  ['june', 'junio', 'junho'],
+  ['july', 'julio', 'julho'],
+  ['august', 'augusti', 'augustus'],
+  ['september', 'septembre', 'septiembre'],
+  ['october', 'octobre', 'octubre'],
+  ['november', 'novembre', 'noviembre', 'novembro'],
+  ['december'],
+]
 
 const time =
   '(?:[T ,]+(?<hour>\\d{1,2}):(?<minute>\\d{2})(?::(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)? ?(?<half>[AaPp]\\.?[Mm]\\.?)?)?(?: ?(?<zone>Z|UTC|GMT|[+-]\\d{2}(?::?\\d{2})?))?'
@@ -36,7 +50,7 @@ export function orderIn(text: string): DateOrder | 'either' | null {
   if (first === undefined || second === undefined) return null
   if (Number(first) > 12) return 'dmy'
   if (Number(second) > 12) return 'mdy'
-  return first === second ? null : 'either'
+  return Number(first) === Number(second) ? null : 'either'
 }
 
 /** Returns the date as RFC 3339 in UTC; null if it is not a date. */
@@ -66,7 +80,7 @@ function sinceEpoch(digits: string): string {
 }
 
 function monthNamed(name = ''): string | undefined {
-  const at = months.indexOf(name.slice(0, 3).toLowerCase())
+  const at = months.findIndex((names) => names.some((whole) => whole.startsWith(name.toLowerCase())))
   return at < 0 ? undefined : String(at + 1)
 }
 
@@ -74,6 +88,7 @@ function dateOf(parts: Parts, month = '', day = ''): string | null {
   const {year, hour = '0', minute = '00', second = '00', fraction, half, zone = ''} = parts
   // 2024-04-01-12 is a name, not a day in a zone.
   if (parts.hour === undefined && /^[+-]\d\d$/.test(zone)) return null
+  if (Number(hour) > (/^a/i.test(half ?? '') ? 12 : 23)) return null
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (/^p/i.test(half) ? 12 : 0)
   const two = (part: string | number) => String(part).padStart(2, '0')
   const offset = zone === '' || /^[ZUG]/.test(zone) ? 'Z' : zone.padEnd(5, '0')
