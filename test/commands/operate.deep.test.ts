@@ -107,6 +107,8 @@ describe('the commands for parts of a cluster', () => {
     expect((await json('master', 'leader')).body.data?.[0]).toMatchObject({duty: expect.any(String), master: 'm1'})
     expect((await json('master', 'etcd')).body.data).toEqual([expect.objectContaining({errors: []})])
     expect((await json('router', 'list')).body.data).toEqual([expect.objectContaining({state: 'up'})])
+    const [url = ''] = cluster.routers.map((router) => router.url)
+    expect((await json('router', 'cache', 'db/absent', '--router', `${url},${url}`)).code).not.toBe(0)
     const cached = await json('router', 'cache', 'db/seen', '--router', cluster.routers[0]?.url ?? '')
     expect(cached.body.data?.[0]).toMatchObject({value: {name: 'seen'}})
     expect((await json('top')).body.data?.map(({state}) => state)).toEqual(Array(4).fill('up'))

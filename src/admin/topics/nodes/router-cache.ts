@@ -32,7 +32,8 @@ export async function routerCache(session: Session, db: string, space: string): 
       found.push({router, value: (await calls.get(path)).data})
     } catch (thrown) {
       signal.throwIfAborted()
-      if (target.routers.length === 1) throw thrown
+      // If no router answers, the command fails.
+      if (warnings.length === routers.length - 1) throw thrown
       warnings.push((thrown as Error).message)
     }
   }
