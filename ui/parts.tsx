@@ -2,7 +2,7 @@
 import type {ComponentChildren} from 'preact'
 import {useEffect, useRef, useState} from 'preact/hooks'
 import {ask, Refusal} from './api.js'
-import {t, type Word} from './words.js'
+import {number, t, type Word} from './words.js'
 
 /** A command with a button that copies it. No line ends between the dashes of a flag. */
 export function Command({text}: {readonly text: string}) {
@@ -74,6 +74,21 @@ export function Failure({reason}: {readonly reason: unknown}) {
     <p class="failure" role="alert">
       {isForAccount ? message : t('That did not work: {reason}', {reason: message})}
     </p>
+  )
+}
+
+const reasonsMax = 4
+
+/** The first few, and how many more there are. */
+export function Reasons({reasons}: {readonly reasons: readonly string[]}) {
+  if (reasons.length === 0) return null
+  return (
+    <ul>
+      {reasons.slice(0, reasonsMax).map((reason) => (
+        <li key={reason}>{reason}</li>
+      ))}
+      {reasons.length > reasonsMax && <li>{t('and {count} more', {count: number(reasons.length - reasonsMax)})}</li>}
+    </ul>
   )
 }
 

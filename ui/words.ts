@@ -29,6 +29,7 @@ const chinese = {
   '{count} of {of} writable': '{count}/{of} 可写',
   '{count} of {of} up': '{count}/{of} 在线',
   'and {count} more': '另有 {count} 项',
+  'at least {count}': '至少 {count}',
   'Server {id}': '服务器 {id}',
   up: '在线',
   damaged: '文件被删除',
@@ -78,6 +79,9 @@ const chinese = {
 
   Spaces: '空间',
   'Try again': '重试',
+  'This space has faults, so its counts and its map may lack documents.':
+    '此空间有故障，因此计数和地图可能缺少部分文档。',
+  'The spaces and their counts may be out of date: {reason}': '空间及其计数可能已过时：{reason}',
   'There is no space {name}': '空间 {name} 不存在',
   'There are no spaces yet. This makes one with documents from a file:': '还没有空间。以下命令用文件中的文档创建一个：',
   '{docs} document(s), {partitions} partition(s)': '{docs} 个文档，{partitions} 个分区',
@@ -230,6 +234,11 @@ export function t(word: Word, values: Readonly<Record<string, string | number>> 
 export function number(value: number): string {
   const digits = Math.abs(value) < 100 ? {maximumSignificantDigits: 3} : {maximumFractionDigits: 0}
   return value.toLocaleString(language === 'zh' ? 'zh-CN' : 'en', digits)
+}
+
+/** Puts "at least" before a sum if some of its parts may be unknown. */
+export function total(count: string, isPartial: boolean): string {
+  return isPartial ? t('at least {count}', {count}) : count
 }
 
 export function bytes(count: number): string {

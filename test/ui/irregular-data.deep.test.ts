@@ -3,7 +3,8 @@ import {execFile} from 'node:child_process'
 import {promisify} from 'node:util'
 import type {Browser, Page} from 'playwright-core'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
-import {hasBrowser, startBrowser, visit} from '../harness/browser.js'
+import type {SpaceInfo} from '../../src/entity/report.js'
+import {expectAccessible, hasBrowser, startBrowser, visit} from '../harness/browser.js'
 import {binary, TestCluster} from '../harness/cluster.js'
 import {home} from '../harness/run-cli.js'
 
@@ -55,6 +56,10 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
   const open = (view: string) => visit(browser, `${cluster.routers[0]?.url}/ui#/${view}`)
   const texts = (page: Page, selector: string) =>
     expect.poll(() => page.locator(selector).allInnerTexts(), {timeout: 20_000})
+  async function changeSpaces(page: Page, change: (spaces: readonly SpaceInfo[]) => readonly SpaceInfo[]) {
+    const data = change((await cluster.ask('GET', '/dbs/db/spaces')) as SpaceInfo[])
+    await page.route('**/dbs/db/spaces', (route) => route.fulfill({json: {code: 0, data}}))
+  }
   async function setFilter(page: Page, field: string, value: string) {
     await page.getByLabel('Field', {exact: true}).selectOption(field)
     await page.getByLabel('Value').fill(value)
@@ -140,6 +145,35 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     await page.getByLabel('Vector field').selectOption('a')
     await page.getByRole('link', {name: 'Find similar: d10'}).click()
     await page.waitForURL(/id=d10&field=a$/)
+    expect(faults).toEqual([])
+  })
+
+  test('says which partitions are missing from the counts and the map', async () => {
+    const {page, faults} = await open('rest')
+    const errors = ['space:[odd] partition:[5] node:[3] is not alive']
+    await changeSpaces(page, (all) => all.map((each) => ({...each, partition_num: 3, errors})))
+    await page.evaluate(`location.hash = '#/data/db/odd/schema'`)
+    const atLeast = expect.stringMatching(/^at least /)
+    await texts(page, '.figures b').toEqual(['at least 15', atLeast, atLeast, '3', '1'])
+    await texts(page, '.spaces [aria-current] small').toEqual(['at least 15 documents, 3 partitions'])
+    await expectAccessible(page)
+    await changeSpaces(page, (all) => all.map((each) => ({...each, doc_num: 0, partitions: null, errors})))
+    await page.getByRole('button', {name: 'Try again'}).click()
+    await page.getByText('at least 0 documents').first().waitFor()
+    await page.getByRole('link', {name: 'Map'}).click()
+    await texts(page, '.map > .fine').toEqual([''])
+    await texts(page, '[role=alert]').toEqual([expect.stringMatching(/may lack documents.*node:\[3\] is not alive/s)])
+    expect(faults).toEqual([])
+  })
+
+  test('says that the counts are old if the spaces cannot be read again', async () => {
+    const {page, faults} = await open('data/db/odd/documents')
+    await page.getByText('15 documents shown').waitFor()
+    await page.route('**/dbs', (route) => route.abort(), {times: 1})
+    await page.getByRole('link', {name: 'Schema'}).click()
+    await texts(page, '[role=alert]').toEqual([expect.stringContaining('out of date: the router does not answer')])
+    await page.getByRole('button', {name: 'Try again'}).click()
+    await texts(page, '[role=alert]').toEqual([])
     expect(faults).toEqual([])
   })
 

@@ -2,8 +2,9 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {gzipSync} from 'node:zlib'
-import type {Browser} from 'playwright-core'
+import type {Browser, Page} from 'playwright-core'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import type {ClusterOverview} from '../../src/admin/topics/console/cluster-overview.js'
 import {chinese} from '../../src/chinese/catalogue.js'
 import {stringifyJson} from '../../src/entity/json.js'
 import {systemClock} from '../../src/env/clock.js'
@@ -61,6 +62,11 @@ describe.skipIf(!hasBrowser)('a cluster of 10,000 partitions with a dead server'
     if (app !== undefined) await closeApp(app)
   })
 
+  async function changeOverview(page: Page, change: (overview: ClusterOverview) => Partial<ClusterOverview>) {
+    const {data} = (await (await fetch(`${url}/cluster`)).json()) as {data: ClusterOverview}
+    await page.route('**/ui/cluster?*', (route) => route.fulfill({json: {code: 0, data: {...data, ...change(data)}}}))
+  }
+
   test('shows every server, the faults in a few lines, and a partition by its number', async () => {
     const {page, faults} = await visit(browser, url)
     await page.getByRole('heading', {name: 'Server 3'}).waitFor()
@@ -75,6 +81,21 @@ describe.skipIf(!hasBrowser)('a cluster of 10,000 partitions with a dead server'
     await page.getByText(`of web/${markup}`).waitFor()
     await page.getByText('server 3: fault').waitFor()
     await expectAccessible(page)
+    expect(faults).toEqual([])
+  })
+
+  test('says "at least" while the documents of a partition are not known', async () => {
+    const {page, faults} = await visit(browser, url)
+    for (const [docs, shown] of [
+      [0, '305'],
+      [null, 'at least 305'],
+    ] as const) {
+      await changeOverview(page, ({partitions}) => ({
+        docs: 305,
+        partitions: partitions.slice(0, 1).map((each) => ({...each, docs})),
+      }))
+      await page.getByText(shown, {exact: true}).waitFor()
+    }
     expect(faults).toEqual([])
   })
 

@@ -1,7 +1,7 @@
 /** The cluster as it is now: its health, its servers with their replicas, what the doctor found, and what is changing. */
 import type {ClusterOverview, ShownChange, ShownFinding} from '../../src/admin/topics/console/cluster-overview.js'
-import {Command, Failure, Figure, messageOf, usePolled} from '../parts.js'
-import {currentLanguage, number, t, type Word} from '../words.js'
+import {Command, Failure, Figure, messageOf, Reasons, usePolled} from '../parts.js'
+import {currentLanguage, number, t, total, type Word} from '../words.js'
 import {ServerOverviews} from './server-overviews.js'
 
 /** The router takes a new overview less often if the cluster is large. */
@@ -39,13 +39,13 @@ const headlines: Readonly<Record<ClusterOverview['health']['word'], Word>> = {
   CRITICAL: 'Some data cannot be written or read',
   UNKNOWN: 'The state is not known',
 }
-const reasonsMax = 4
 
 function Health({overview}: {readonly overview: ClusterOverview}) {
   const {health, cluster, isConfined, docs, nodes, partitions} = overview
   const {reasons, writable} = health
   const rates = nodes.flatMap(({requestsPerSecond}) => requestsPerSecond ?? [])
   const requests = rates.reduce((sum, rate) => sum + rate, 0)
+  const lacksCounts = partitions.some(({space, docs}) => space !== undefined && docs === null)
   const up = nodes.filter(({state}) => state === 'up').length
   return (
     <section class={`health ${health.word.toLowerCase()}`} aria-labelledby="headline">
@@ -54,17 +54,10 @@ function Health({overview}: {readonly overview: ClusterOverview}) {
         <h1 id="headline" aria-live="polite">
           {t(headlines[health.word])}
         </h1>
-        {reasons.length > 0 && (
-          <ul>
-            {reasons.slice(0, reasonsMax).map((reason) => (
-              <li key={reason}>{reason}</li>
-            ))}
-            {reasons.length > reasonsMax && <li>{t('and {count} more', {count: reasons.length - reasonsMax})}</li>}
-          </ul>
-        )}
+        <Reasons reasons={reasons} />
       </div>
       <dl class="figures">
-        <Figure word="Documents" value={docs === null ? '–' : number(docs)} />
+        <Figure word="Documents" value={docs === null ? '–' : total(number(docs), lacksCounts)} />
         <Figure
           word="Partitions"
           value={number(partitions.length)}

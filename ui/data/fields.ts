@@ -11,6 +11,11 @@ export function titleOf(space: SpaceInfo): string {
   return `${space.db_name}/${nameOf(space)}`
 }
 
+/** If so, its counts may lack partitions that have not answered. */
+export function hasFaults({errors = []}: SpaceInfo): boolean {
+  return errors.length > 0
+}
+
 /** The part of the page's address that names a space. */
 export function addressOf(space: SpaceInfo): string {
   return `${encodeURIComponent(space.db_name)}/${encodeURIComponent(nameOf(space))}`

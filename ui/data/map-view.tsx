@@ -5,7 +5,7 @@ import {Failure} from '../parts.js'
 import {number, t} from '../words.js'
 import {type Doc, sampleDocuments} from './documents.js'
 import type {Places} from './embedding.js'
-import {filterFieldsOf, searchAddress, vectorFieldsOf} from './fields.js'
+import {filterFieldsOf, hasFaults, searchAddress, vectorFieldsOf} from './fields.js'
 import {type Colouring, colouringBy} from './map-colours.js'
 import {valueText} from './value-text.js'
 import {arePictures, VectorPicture} from './vector-picture.js'
@@ -65,7 +65,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
         </ul>
       </div>
       <p class="fine" aria-live="polite">
-        {failure === null && caption(documents.length, sampleCount, share)}
+        {failure === null && caption(space, documents.length, sampleCount, share)}
       </p>
       {failure !== null && <Failure reason={failure} />}
       <div class="scatter">
@@ -92,9 +92,9 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
   )
 }
 
-function caption(count: number, sampleCount: number, share: number): string {
+function caption(space: SpaceInfo, count: number, sampleCount: number, share: number): string {
   if (share < 1) return t('Laying out the vectors…')
-  if (sampleCount === 0) return t('This space has no documents yet.')
+  if (sampleCount === 0) return hasFaults(space) ? '' : t('This space has no documents yet.')
   if (count === 0) return t('None of the random documents has this vector.')
   return t('{count} random document(s). Near ones are similar; the axes mean nothing.', {count: number(count)})
 }

@@ -3,8 +3,8 @@ import type {FieldSpec} from '../../src/entity/field.js'
 import type {PartitionInfo, SpaceInfo} from '../../src/entity/report.js'
 import {quoted} from '../code.js'
 import {Command, Figure, Table} from '../parts.js'
-import {bytes, number, t} from '../words.js'
-import {type FieldIndex, indexesOf, titleOf, vectorFieldsOf} from './fields.js'
+import {bytes, number, t, total} from '../words.js'
+import {type FieldIndex, hasFaults, indexesOf, titleOf, vectorFieldsOf} from './fields.js'
 
 const partitionsMax = 100
 
@@ -36,14 +36,17 @@ export function SchemaView({space}: {readonly space: SpaceInfo}) {
       ),
     ]
   }
+  const isPartial = hasFaults(space)
   const hasVectors = vectors.length > 0
   return (
     <>
       <dl class="figures card">
-        <Figure word="Documents" value={number(space.doc_num)} />
-        {hasVectors && <Figure word="In the vector index" value={number(sum(({index_num}) => index_num))} />}
-        <Figure word="On disk, one replica" value={bytes(sum(({size = 0}) => size))} />
-        <Figure word="Partitions" value={number(partitions.length)} />
+        <Figure word="Documents" value={total(number(space.doc_num), isPartial)} />
+        {hasVectors && (
+          <Figure word="In the vector index" value={total(number(sum(({index_num}) => index_num)), isPartial)} />
+        )}
+        <Figure word="On disk, one replica" value={total(bytes(sum(({size = 0}) => size)), isPartial)} />
+        <Figure word="Partitions" value={number(space.partition_num)} />
         <Figure word="Replicas" value={number(space.replica_num)} />
       </dl>
       <section class="card">

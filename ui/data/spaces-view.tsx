@@ -1,11 +1,11 @@
 /** The spaces of the cluster, and the views of the chosen one. */
 import {useState} from 'preact/hooks'
-import {Command, Failure, useLoaded} from '../parts.js'
+import {Command, Failure, messageOf, Reasons, useLoaded} from '../parts.js'
 import {SearchView} from '../search/search-view.js'
-import {number, t, type Word} from '../words.js'
+import {number, t, total, type Word} from '../words.js'
 import {loadSpaces} from './documents.js'
 import {DocumentsView} from './documents-view.js'
-import {addressOf, nameOf, titleOf} from './fields.js'
+import {addressOf, hasFaults, nameOf, titleOf} from './fields.js'
 import {MapView} from './map-view.js'
 import {SchemaView} from './schema-view.js'
 
@@ -22,13 +22,16 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
   const spaces = value ?? []
   const chosen = space === undefined ? spaces[0] : spaces.find((each) => each.db_name === db && nameOf(each) === space)
   if (chosen === undefined && isLoading) return <p class="waiting">…</p>
+  const tryAgain = (
+    <button type="button" onClick={() => setAttempt(attempt + 1)}>
+      {t('Try again')}
+    </button>
+  )
   if (chosen === undefined && failure !== null) {
     return (
       <>
         <Failure reason={failure} />
-        <button type="button" onClick={() => setAttempt(attempt + 1)}>
-          {t('Try again')}
-        </button>
+        {tryAgain}
       </>
     )
   }
@@ -60,10 +63,13 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
               <a href={`#/data/${addressOf(each)}/${view}`} aria-current={each === chosen ? 'true' : undefined}>
                 <b>{titleOf(each)}</b>
                 <small>
-                  {t('{docs} document(s), {partitions} partition(s)', {
-                    docs: number(each.doc_num),
-                    partitions: number(each.partition_num),
-                  })}
+                  {total(
+                    t('{docs} document(s), {partitions} partition(s)', {
+                      docs: number(each.doc_num),
+                      partitions: number(each.partition_num),
+                    }),
+                    hasFaults(each),
+                  )}
                 </small>
               </a>
             </li>
@@ -81,6 +87,22 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
             ))}
           </nav>
         </div>
+        {(failure !== null || hasFaults(chosen)) && (
+          <div class="card">
+            {failure !== null && (
+              <p class="failure" role="alert">
+                {t('The spaces and their counts may be out of date: {reason}', {reason: messageOf(failure)})}
+              </p>
+            )}
+            {hasFaults(chosen) && (
+              <div class="failure" role="alert">
+                <p>{t('This space has faults, so its counts and its map may lack documents.')}</p>
+                <Reasons reasons={chosen.errors ?? []} />
+              </div>
+            )}
+            {tryAgain}
+          </div>
+        )}
         <View space={chosen} />
       </div>
     </div>
