@@ -177,6 +177,23 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(faults).toEqual([])
   })
 
+  test('sorts many spaces by their numbers, and shows the last one beside the list', async () => {
+    const {page, faults} = await open('rest')
+    const names = Array.from({length: 200}, (_, n) => `s${n}`)
+    await changeSpaces(page, (all) =>
+      all.slice(0, 1).flatMap((first) => names.toReversed().map((space_name) => ({...first, space_name}))),
+    )
+    await page.evaluate(`location.hash = '#/data/db/s0/schema'`)
+    await texts(page, '.spaces b').toEqual(names.map((name) => `db/${name}`))
+    await page.getByRole('link', {name: 'db/s199'}).click()
+    for (const role of ['heading', 'link'] as const) {
+      const place = async () => (await page.getByRole(role, {name: 'db/s199'}).boundingBox())?.y ?? -1
+      await expect.poll(place, {timeout: 20_000}).toSatisfy((y: number) => y >= 0 && y < 860)
+    }
+    await expectAccessible(page)
+    expect(faults).toEqual([])
+  })
+
   test('a request follows the address, and outlasts a change of language', async () => {
     const {page, faults} = await open('rest?path=/servers')
     await page.getByLabel('Path').waitFor()

@@ -1,5 +1,5 @@
 /** The spaces of the cluster, and the views of the chosen one. */
-import {useState} from 'preact/hooks'
+import {useEffect, useState} from 'preact/hooks'
 import {Command, Failure, messageOf, Reasons, useLoaded} from '../parts.js'
 import {SearchView} from '../search/search-view.js'
 import {number, t, total, type Word} from '../words.js'
@@ -16,10 +16,14 @@ const views = [
   ['schema', 'Schema', SchemaView],
 ] as const satisfies readonly (readonly [string, Word, unknown])[]
 
+/** `s2` comes before `s10`. */
+const inOrder = new Intl.Collator('en', {numeric: true}).compare
+
 export function SpacesView({path: [db, space, view = 'search']}: {readonly path: readonly string[]}) {
   const [attempt, setAttempt] = useState(0)
   const {value, failure, isLoading} = useLoaded(JSON.stringify([db, space, view, attempt]), loadSpaces)
-  const spaces = value ?? []
+  useEffect(() => void scrollTo(0, 0), [db, space])
+  const spaces = (value ?? []).toSorted((a, b) => inOrder(titleOf(a), titleOf(b)))
   const chosen = space === undefined ? spaces[0] : spaces.find((each) => each.db_name === db && nameOf(each) === space)
   if (chosen === undefined && isLoading) return <p class="waiting">…</p>
   const tryAgain = (
