@@ -49,11 +49,15 @@ async function copyText(text: string): Promise<void> {
   area.remove()
 }
 
+export function isAccountRefusal(reason: unknown): reason is Refusal {
+  return reason instanceof Refusal && reason.isForAccount
+}
+
 export function messageOf(reason: unknown): string {
   // The browser's own text for this is `Failed to fetch` or the like.
   if (reason instanceof TypeError || (reason instanceof DOMException && reason.name === 'TimeoutError'))
     return t('the router does not answer')
-  if (reason instanceof Refusal && reason.isForAccount) return accountFault(reason.message)
+  if (isAccountRefusal(reason)) return accountFault(reason.message)
   return reason instanceof Error ? reason.message : String(reason)
 }
 
@@ -69,10 +73,9 @@ function accountFault(text: string): string {
 
 export function Failure({reason}: {readonly reason: unknown}) {
   const message = messageOf(reason)
-  const isForAccount = reason instanceof Refusal && reason.isForAccount
   return (
     <p class="failure" role="alert">
-      {isForAccount ? message : t('That did not work: {reason}', {reason: message})}
+      {isAccountRefusal(reason) ? message : t('That did not work: {reason}', {reason: message})}
     </p>
   )
 }
@@ -140,7 +143,7 @@ export function usePolled<T>(path: string, everyMs: number): Outcome<T> {
           if (stopping.signal.aborted) return
           setState((known) => ({...known, failure}))
           // Nothing changes for an account that may not look.
-          if (failure instanceof Refusal && failure.isForAccount) return
+          if (isAccountRefusal(failure)) return
         }
       }
       if (!stopping.signal.aborted) timer = window.setTimeout(poll, everyMs)

@@ -99,6 +99,28 @@ describe.skipIf(!hasBrowser)('a cluster of 10,000 partitions with a dead server'
     expect(faults).toEqual([])
   })
 
+  test('claims no health while there is no new overview', async () => {
+    const {page, faults} = await visit(browser, url)
+    const beWell = () =>
+      changeOverview(page, ({health}) => ({
+        ...{health: {...health, word: 'OK', reasons: []}, findings: [], partitions: []},
+        ...{masters: [{address: 'm1'}], routers: []},
+      }))
+    await beWell()
+    await page.getByRole('heading', {name: 'All is well'}).waitFor()
+    await page.route('**/ui/cluster?*', (route) => route.fulfill({json: {code: 1, msg: 'timeout'}}))
+    await page.getByRole('heading', {name: 'The state is not known'}).waitFor()
+    await page.getByText('vearchctl doctor', {exact: true}).waitFor()
+    expect(await page.locator('.old .processes li').allInnerTexts()).toEqual(['m1 unknown'])
+    await expectAccessible(page)
+    await page.reload()
+    await page.getByText('vearchctl doctor', {exact: true}).waitFor()
+    await beWell()
+    await page.getByRole('heading', {name: 'All is well'}).waitFor()
+    expect(await page.locator('.old').count()).toBe(0)
+    expect(faults).toEqual([])
+  })
+
   test('is readable in Chinese, in the dark and on a phone', async () => {
     const phone = {locale: 'zh-CN', colorScheme: 'dark', viewport: {width: 390, height: 844}} as const
     const {page, faults} = await visit(browser, url, phone)

@@ -1,6 +1,6 @@
 /** The cluster as it is now: its health, its servers with their replicas, what the doctor found, and what is changing. */
 import type {ClusterOverview, ShownChange, ShownFinding} from '../../src/admin/topics/console/cluster-overview.js'
-import {Command, Failure, Figure, messageOf, Reasons, usePolled} from '../parts.js'
+import {Command, Failure, Figure, isAccountRefusal, messageOf, Reasons, usePolled} from '../parts.js'
 import {currentLanguage, number, t, total, type Word} from '../words.js'
 import {ServerOverviews} from './server-overviews.js'
 
@@ -9,24 +9,37 @@ const overviewEveryMs = 2_000
 
 export function ClusterView() {
   const {value: overview, failure} = usePolled<ClusterOverview>(`ui/cluster?lang=${currentLanguage()}`, overviewEveryMs)
+  const doctor = !isAccountRefusal(failure) && <Command text="vearchctl doctor" />
   if (overview === null) {
-    return failure === null ? <p class="waiting">{t('Looking at the cluster…')}</p> : <Failure reason={failure} />
+    if (failure === null) return <p class="waiting">{t('Looking at the cluster…')}</p>
+    return (
+      <>
+        <Failure reason={failure} />
+        {doctor}
+      </>
+    )
   }
+  const isOld = failure !== null
   const time = new Date(overview.takenAt).toLocaleTimeString()
   return (
     <>
-      {failure !== null && (
-        <p class="failure" role="alert">
-          {t('This was the state at {time}. There is no newer one: {reason}', {time, reason: messageOf(failure)})}
-        </p>
+      {isOld && (
+        <div class="card">
+          <p class="failure" role="alert">
+            {t('This was the state at {time}. There is no newer one: {reason}', {time, reason: messageOf(failure)})}
+          </p>
+          {!overview.isConfined && doctor}
+        </div>
       )}
-      <Health overview={overview} />
-      <ServerOverviews overview={overview} />
-      <div class="columns">
-        {!overview.isConfined && <Findings findings={overview.findings} />}
-        <div>
-          <Changes changes={overview.changes} />
-          {!overview.isConfined && <Processes overview={overview} />}
+      <div class={isOld ? 'overview old' : 'overview'}>
+        <Health overview={overview} isOld={isOld} />
+        <ServerOverviews overview={overview} />
+        <div class="columns">
+          {!overview.isConfined && <Findings findings={overview.findings} />}
+          <div>
+            <Changes changes={overview.changes} />
+            {!overview.isConfined && <Processes overview={overview} isOld={isOld} />}
+          </div>
         </div>
       </div>
     </>
@@ -40,19 +53,26 @@ const headlines: Readonly<Record<ClusterOverview['health']['word'], Word>> = {
   UNKNOWN: 'The state is not known',
 }
 
-function Health({overview}: {readonly overview: ClusterOverview}) {
+interface Props {
+  readonly overview: ClusterOverview
+  /** The last request for a newer overview has failed. */
+  readonly isOld: boolean
+}
+
+function Health({overview, isOld}: Props) {
   const {health, cluster, isConfined, docs, nodes, partitions} = overview
   const {reasons, writable} = health
+  const word = isOld ? 'UNKNOWN' : health.word
   const rates = nodes.flatMap(({requestsPerSecond}) => requestsPerSecond ?? [])
   const requests = rates.reduce((sum, rate) => sum + rate, 0)
   const lacksCounts = partitions.some(({space, docs}) => space !== undefined && docs === null)
   const up = nodes.filter(({state}) => state === 'up').length
   return (
-    <section class={`health ${health.word.toLowerCase()}`} aria-labelledby="headline">
+    <section class={`health ${word.toLowerCase()}`} aria-labelledby="headline">
       <div class="says">
         <p class="cluster">{isConfined ? t('Your spaces in {cluster}', {cluster}) : cluster}</p>
         <h1 id="headline" aria-live="polite">
-          {t(headlines[health.word])}
+          {t(headlines[word])}
         </h1>
         <Reasons reasons={reasons} />
       </div>
@@ -143,7 +163,7 @@ function changeText({kind, partition, space, add, remove}: ShownChange): string 
   return t('Partition {id} of {space} moves from server {from} to server {to}', values)
 }
 
-function Processes({overview: {masters, routers}}: {readonly overview: ClusterOverview}) {
+function Processes({overview: {masters, routers}, isOld}: Props) {
   const groups = [
     ['Masters', masters],
     ['Routers', routers],
@@ -158,7 +178,7 @@ function Processes({overview: {masters, routers}}: {readonly overview: ClusterOv
               <li key={address} class={fault === undefined ? 'well' : 'ill'}>
                 {name !== undefined && <b>{name} </b>}
                 {address.replace(/^https?:\/\//, '')}{' '}
-                <small title={fault}>{fault === undefined ? t('up') : t('no answer')}</small>
+                <small title={fault}>{t(isOld ? 'unknown' : fault === undefined ? 'up' : 'no answer')}</small>
               </li>
             ))}
           </ul>
