@@ -121,6 +121,13 @@ describe.skipIf(!hasBrowser)('a cluster of 10,000 partitions with a dead server'
     expect(faults).toEqual([])
   })
 
+  test('a cordon does not hide that a server is dead', async () => {
+    const {page, faults} = await visit(browser, url)
+    await changeOverview(page, ({nodes}) => ({nodes: nodes.map((node) => ({...node, cordoned: true}))}))
+    await page.getByText('failed · cordoned').waitFor()
+    expect(faults).toEqual([])
+  })
+
   test('is readable in Chinese, in the dark and on a phone', async () => {
     const phone = {locale: 'zh-CN', colorScheme: 'dark', viewport: {width: 390, height: 844}} as const
     const {page, faults} = await visit(browser, url, phone)

@@ -98,7 +98,7 @@ function ServerHead({node, limit}: {readonly node: ShownNode; readonly limit: nu
   return (
     <header>
       <h3>{t('Server {id}', {id})}</h3>
-      <span class="state">{cordoned ? t('cordoned') : t(state)}</span>
+      <span class="state">{cordoned ? `${t(state)} · ${t('cordoned')}` : t(state)}</span>
       <p class="fine">{[address, zone].filter((part) => part !== null).join(' · ')}</p>
       <Share label={t('disk')} share={disk} limit={limit} />
       <Share label={t('memory')} share={memory} limit={limit} />
