@@ -18,12 +18,14 @@ export function useAddress(): Address {
   return {path: path.split('/').filter(Boolean).map(decoded), parameters: new URLSearchParams(query)}
 }
 
-/** Adds no step for the back button. An empty value removes its parameter. */
-export function setParameters(changed: Readonly<Record<string, string>>): void {
+/** Adds no step for the back button. An empty value removes its parameter. Returns whether any has changed. */
+export function setParameters(changed: Readonly<Record<string, string>>): boolean {
   const [, path, query] = /^([^?]*)\??(.*)/.exec(location.hash) ?? []
-  const all = Object.entries({...Object.fromEntries(new URLSearchParams(query)), ...changed})
+  const before = new URLSearchParams(query)
+  const all = Object.entries({...Object.fromEntries(before), ...changed})
   const parameters = String(new URLSearchParams(all.filter(([, value]) => value !== '')))
   location.replace(`${path || '#'}${parameters && `?${parameters}`}`)
+  return parameters !== String(before)
 }
 
 function decoded(part: string): string {

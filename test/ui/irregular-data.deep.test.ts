@@ -39,12 +39,17 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
   let browser: Browser
   let cluster: TestCluster
 
+  const addSpace = (name: string, fields: readonly object[]) =>
+    cluster.ask('POST', '/dbs/db/spaces?timeout=30000', {name, partition_num: 1, replica_num: 1, fields})
+  const upsert = (space_name: string, documents: readonly object[]) =>
+    cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name, documents})
+
   beforeAll(async () => {
     cluster = await TestCluster.start({ps: 1, embedded: true})
     await cluster.ask('POST', '/dbs/db')
     for (const [name, {fields, documents}] of Object.entries(spaces)) {
-      await cluster.ask('POST', '/dbs/db/spaces?timeout=30000', {name, partition_num: 1, replica_num: 1, fields})
-      await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: name, documents})
+      await addSpace(name, fields)
+      await upsert(name, documents)
     }
     browser = await startBrowser()
   })
@@ -191,6 +196,37 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
       await expect.poll(place, {timeout: 20_000}).toSatisfy((y: number) => y >= 0 && y < 860)
     }
     await expectAccessible(page)
+    expect(faults).toEqual([])
+  })
+
+  test('the same search is sent again, with its facets and its exact search', async () => {
+    await addSpace('again', [
+      {name: 'text', type: 'string', index: {type: 'FTS'}},
+      {name: 'kind', type: 'string', index},
+      vector('a', 2, 'HNSW'),
+    ])
+    const add = (kind: string) => upsert('again', [{_id: kind, text: 'two words', kind, a: [kind.length, 1]}])
+    await add('a')
+    const {page, faults} = await open('data/db/again/search')
+    const searchAgain = () => page.getByRole('button', {name: 'Search', exact: true}).click()
+    await texts(page, '.hits li').toHaveLength(1)
+    await add('bb')
+    await searchAgain()
+    await texts(page, '.hits li').toHaveLength(2)
+    await texts(page, '.facet label').toHaveLength(2)
+
+    await page.route('**/document/search', (route) => route.abort())
+    await page.evaluate(`location.hash = '#/data/db/again/search?q=two%20words&id=a'`)
+    await page.getByText('the router does not answer').waitFor()
+    await page.unroute('**/document/search')
+    await searchAgain()
+    // The document that the search begins at is no hit.
+    await page.getByText('1 of the 1 that an exact search finds').waitFor()
+    await texts(page, '.facet label').toHaveLength(1)
+    await add('ccc')
+    await searchAgain()
+    await page.getByText('2 of the 2 that an exact search finds').waitFor()
+    await texts(page, '.facet label').toHaveLength(2)
     expect(faults).toEqual([])
   })
 

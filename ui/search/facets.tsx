@@ -33,6 +33,7 @@ interface Props {
   readonly search: Search | null
   readonly filters: Filter | undefined
   readonly picks: Picks
+  readonly round: number
   readonly onChange: (picks: Picks) => void
 }
 
@@ -40,12 +41,12 @@ const facetsMax = 6
 const valuesMax = 10
 const triedMax = 16
 
-export function Facets({space, fields: all, search: whole, filters, picks, onChange}: Props) {
+export function Facets({space, fields: all, search: whole, filters, picks, round, onChange}: Props) {
   // Every document is a neighbour of a document or a vector, so only a text limits what is counted.
   const search = whole === null || whole.text === '' ? null : {...whole, limit: fusedRanks}
-  const useful = useLoaded('fields', (signal) => usefulFields(space, all, signal))
+  const useful = useLoaded(`${round}`, (signal) => usefulFields(space, all, signal))
   const fields = useful.value ?? []
-  const counted = useLoaded(JSON.stringify([fields, search, filters, [...picks]]), async (signal) => {
+  const counted = useLoaded(JSON.stringify([fields, search, filters, [...picks], round]), async (signal) => {
     if (fields.length === 0) return []
     const scope = search === null ? undefined : await scopeOf(space, search, signal)
     if (scope === null) return fields.map((field) => ({field, values: []}))

@@ -14,32 +14,33 @@ interface Props {
   readonly search: Search
   /** The field whose vectors are pictures. */
   readonly pictured: string | null
+  readonly round: number
   /** Called when a search has been timed, so that other requests cannot spoil its time. */
   readonly onFound: (search: Search) => void
 }
 
-export function Results({space, search: wanted, pictured, onFound}: Props) {
+export function Results({space, search: wanted, pictured, round, onFound}: Props) {
   const [showsCode, setShowsCode] = useState(false)
   const withVectors = {vector_value: pictured !== null}
-  const exactKey = (search: Search) => JSON.stringify({...search, effort: null})
+  const exactKey = JSON.stringify([{...wanted, effort: null}, round])
   const {
     value: found,
     failure,
     isLoading,
-  } = useLoaded(JSON.stringify(wanted), async (signal) => {
+  } = useLoaded(JSON.stringify([wanted, round]), async (signal) => {
     const answer = await find(space, wanted, signal, withVectors)
     onFound(wanted)
-    return {...answer, search: wanted, ranks: await ranksOf(space, wanted, answer.documents, signal)}
+    return {...answer, search: wanted, exactKey, ranks: await ranksOf(space, wanted, answer.documents, signal)}
   })
   // It follows the search, and is not repeated for another effort.
-  const compared = useLoaded(found === null ? '' : exactKey(found.search), async (signal) => {
+  const compared = useLoaded(found?.exactKey ?? '', async (signal) => {
     if (found?.search.near?.field.effort == null) return null
-    return {...(await find(space, {...found.search, effort: null}, signal, withVectors)), key: exactKey(found.search)}
+    return {...(await find(space, {...found.search, effort: null}, signal, withVectors)), key: found.exactKey}
   })
-  if (failure !== null) return <Failure reason={failure} />
-  if (found === null) return <p class="waiting">…</p>
+  if (failure !== null && !isLoading) return <Failure reason={failure} />
+  if (failure !== null || found === null) return <p class="waiting">…</p>
   const {search, documents, ranks} = found
-  const exact = compared.value?.key === exactKey(search) && compared.value.unanswered === 0 ? compared.value : null
+  const exact = compared.value?.key === found.exactKey && compared.value.unanswered === 0 ? compared.value : null
   const missed = exact === null ? [] : missedHits(search, documents, exact.documents)
   const order = isLowerBetter(search) ? 1 : -1
   const rows = [
@@ -112,15 +113,16 @@ interface FirstProps {
   readonly space: SpaceInfo
   readonly filters: Filter | undefined
   readonly limit: number
+  readonly round: number
 }
 
 /** What a space shows before anything is looked for. */
-export function FirstDocuments({space, filters, limit}: FirstProps) {
-  const {value, failure} = useLoaded(JSON.stringify([filters, limit]), (signal) =>
+export function FirstDocuments({space, filters, limit, round}: FirstProps) {
+  const {value, failure, isLoading} = useLoaded(JSON.stringify([filters, limit, round]), (signal) =>
     readPage(space, {filters, limit}, signal),
   )
-  if (failure !== null) return <Failure reason={failure} />
-  if (value === null) return <p class="waiting">…</p>
+  if (failure !== null && !isLoading) return <Failure reason={failure} />
+  if (failure !== null || value === null) return <p class="waiting">…</p>
   if (value.documents.length === 0)
     return <p class="calm">{t(filters === undefined ? 'This space has no documents yet.' : 'No documents match.')}</p>
   return (

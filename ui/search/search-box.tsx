@@ -12,12 +12,14 @@ interface Props {
   /** Null if there is no choice. */
   readonly side: Side | null
   readonly onRandom: (() => void) | null
+  /** Called when the search that the address has already is submitted. */
+  readonly onRepeat: () => void
 }
 
 /** The pause in typing after which a text is searched. A model may cost money, so it waits for longer. */
 const pauseMs = {words: 150, meaning: 500}
 
-export function SearchBox({typed, takesText, hasMeaning, side, onRandom}: Props) {
+export function SearchBox({typed, takesText, hasMeaning, side, onRandom, onRepeat}: Props) {
   const [text, setText] = useState(typed)
   const input = useRef<HTMLInputElement>(null)
   const timer = useRef<ReturnType<typeof setTimeout> | undefined>(undefined)
@@ -29,7 +31,7 @@ export function SearchBox({typed, takesText, hasMeaning, side, onRandom}: Props)
     const isId = !takesText && !isVector
     searched.current = isId ? '' : q
     if (isId) setText('')
-    setParameters({q: searched.current, ...(isId && {id: now}), ...(isVector && {id: ''})})
+    return setParameters({q: searched.current, ...(isId && {id: now}), ...(isVector && {id: ''})})
   }
   const searchSoon = (now: string) => {
     if (takesText) timer.current = setTimeout(() => search(now), hasMeaning ? pauseMs.meaning : pauseMs.words)
@@ -58,7 +60,7 @@ export function SearchBox({typed, takesText, hasMeaning, side, onRandom}: Props)
         class="box"
         onSubmit={(event) => {
           event.preventDefault()
-          search(text)
+          if (!search(text)) onRepeat()
         }}
       >
         <input

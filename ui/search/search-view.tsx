@@ -26,7 +26,8 @@ import {SearchBox} from './search-box.js'
 const sampleCount = 20
 
 export function SearchView({space}: {readonly space: SpaceInfo}) {
-  const {value, failure} = useLoaded('sample', async (signal) => {
+  const [round, setRound] = useState(0)
+  const {value, failure} = useLoaded(`${round}`, async (signal) => {
     const hasModel = vectorFieldsOf(space).some(({model}) => model !== null)
     const [{documents}, embeds] = await Promise.all([
       readPage(space, {limit: sampleCount, vector_value: true}, signal),
@@ -36,16 +37,21 @@ export function SearchView({space}: {readonly space: SpaceInfo}) {
   })
   // Without them the search still works, and says by itself what is wrong with the space.
   if (value === null && failure === null) return <p class="waiting">…</p>
-  return <Explorer space={space} {...(value ?? {sample: [], embeds: false})} />
+  return (
+    <Explorer {...{space, round}} onRepeat={() => setRound(round + 1)} {...(value ?? {sample: [], embeds: false})} />
+  )
 }
 
 interface Props {
   readonly space: SpaceInfo
   readonly sample: readonly Doc[]
   readonly embeds: boolean
+  /** Grows when the same search is asked for again. It is in the key of every request. */
+  readonly round: number
+  readonly onRepeat: () => void
 }
 
-function Explorer({space, sample, embeds}: Props) {
+function Explorer({space, sample, embeds, round, onRepeat}: Props) {
   const {parameters} = useAddress()
   const [typed, id] = [parameters.get('q')?.trim() ?? '', parameters.get('id') ?? '']
   const side = sides.find((each) => each === parameters.get('by')) ?? 'both'
@@ -64,8 +70,8 @@ function Explorer({space, sample, embeds}: Props) {
   const takesText = hasWords || hasMeaning
   const pictured = field !== undefined && arePictures(sample, field.name) ? field.name : null
   const question = {typed, id, side, field, hasMeaning}
-  const query = useLoaded(JSON.stringify(question), (signal) => queryOf(space, question, signal))
-  const like = useLoaded(id, async (signal) => (id === '' ? [] : readDocuments(space, [id], signal)))
+  const query = useLoaded(JSON.stringify([question, round]), (signal) => queryOf(space, question, signal))
+  const like = useLoaded(`${round} ${id}`, async (signal) => (id === '' ? [] : readDocuments(space, [id], signal)))
   const [liked] = like.value ?? []
   const searched = query.value?.near?.field
   const effort = (searched && efforts.get(searched.name)) ?? searched?.effort?.usual ?? 1
@@ -73,7 +79,12 @@ function Explorer({space, sample, embeds}: Props) {
   const typedFilter = filterOf(filter, filterFields)
   const filters = allOf([typedFilter, ...pickedConditions(picks, filterFields)])
   const search = query.value === null ? null : {...query.value, filters, limit, effort}
-  const random = useRandomDocument(space, named, !takesText && field?.model === null && typed === '' && id === '')
+  const random = useRandomDocument(
+    space,
+    named,
+    round,
+    !takesText && field?.model === null && typed === '' && id === '',
+  )
   useEffect(() => void scrollTo(0, 0), [id])
   const failure = query.failure ?? random.failure
 
@@ -81,7 +92,7 @@ function Explorer({space, sample, embeds}: Props) {
     <div class="search">
       <div class="question">
         <SearchBox
-          {...{typed, takesText, hasMeaning}}
+          {...{typed, takesText, hasMeaning, onRepeat}}
           side={hasMeaning && hasWords && id === '' ? side : null}
           onRandom={field === undefined || takesText ? null : random.choose}
         />
@@ -97,7 +108,7 @@ function Explorer({space, sample, embeds}: Props) {
           {t('Filters and settings')} {filters !== undefined && <span class="origin">{filters.conditions.length}</span>}
         </summary>
         <Facets
-          {...{space, picks}}
+          {...{space, picks, round}}
           fields={filterFields}
           search={search && found && {...found, filters: typedFilter}}
           filters={typedFilter}
@@ -160,9 +171,9 @@ function Explorer({space, sample, embeds}: Props) {
         ) : id !== '' && liked === undefined && !like.isLoading && like.failure === null ? (
           <p role="alert">{t('The document "{id}" does not exist.', {id})}</p>
         ) : search !== null ? (
-          <Results {...{space, search, pictured}} onFound={setFound} />
+          <Results {...{space, search, pictured, round}} onFound={setFound} />
         ) : (
-          !query.isLoading && !random.isLoading && <FirstDocuments {...{space, filters, limit}} />
+          !query.isLoading && !random.isLoading && <FirstDocuments {...{space, filters, limit, round}} />
         )}
         {searched?.effort != null && (
           <EffortCurve
@@ -177,13 +188,13 @@ function Explorer({space, sample, embeds}: Props) {
 }
 
 /** Goes to the neighbours of a random document when asked to, and by itself where there is nothing else to show. */
-function useRandomDocument(space: SpaceInfo, field: string | null, isNeeded: boolean) {
+function useRandomDocument(space: SpaceInfo, field: string | null, round: number, isNeeded: boolean) {
   const [asked, setAsked] = useState(0)
   const go = async (how: 'assign' | 'replace', signal: AbortSignal) => {
     const found = await randomDocument(space, signal)
     if (found !== null && !signal.aborted) location[how](searchAddress(space, found._id, field))
   }
-  const first = useLoaded(`${isNeeded}`, async (signal) => isNeeded && go('replace', signal))
+  const first = useLoaded(`${round} ${isNeeded}`, async (signal) => isNeeded && go('replace', signal))
   const another = useLoaded(`${asked}`, async (signal) => asked > 0 && go('assign', signal))
   return {failure: first.failure ?? another.failure, isLoading: first.isLoading, choose: () => setAsked(asked + 1)}
 }
