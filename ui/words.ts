@@ -116,6 +116,7 @@ const chinese = {
   'any of them': '任一满足',
   Combine: '组合方式',
   'one or more, with commas': '一个或多个，用逗号分隔',
+  'Reading the documents…': '正在读取文档…',
   'No documents match.': '没有匹配的文档。',
   'Show more': '显示更多',
   '{count} document(s) shown': '已显示 {count} 个文档',

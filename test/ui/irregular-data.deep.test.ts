@@ -230,6 +230,24 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(faults).toEqual([])
   })
 
+  test('searches while a scroll hangs, and adds pictures and JSON paths when it ends', async () => {
+    const {page, faults} = await open('rest')
+    let release = () => {}
+    const released = new Promise<void>((resolve) => {
+      release = resolve
+    })
+    await page.route('**/document/scroll', (route) => released.then(() => route.continue()))
+    await page.evaluate(`location.hash = '#/data/db/odd/documents'`)
+    await page.getByText('Reading the documents…').waitFor()
+    await page.evaluate(`location.hash = '#/data/db/odd/search?id=d3'`)
+    await page.getByText('12 hits in').waitFor()
+    expect(await page.locator('canvas').count()).toBe(0)
+    release()
+    await texts(page, '.hits li:not(.missed) canvas').toHaveLength(12)
+    await page.getByRole('checkbox', {name: 'Ann'}).waitFor()
+    expect(faults).toEqual([])
+  })
+
   test('a request follows the address, and outlasts a change of language', async () => {
     const {page, faults} = await open('rest?path=/servers')
     await page.getByLabel('Path').waitFor()

@@ -232,7 +232,7 @@ describe.skipIf(!hasBrowser)('the search of the page', () => {
   test('draws vectors that are images, beginning with a random one', async () => {
     const {page, faults} = await open('data/db/bars/search')
     await page.getByText('4 of the 4 that an exact search finds').waitFor()
-    expect(await page.locator('canvas').count()).toBe(5)
+    await texts(page, 'canvas').toHaveLength(5)
     await page.getByRole('searchbox').fill('bar0')
     await page.keyboard.press('Enter')
     await texts(page, '.hits .name').toEqual(['bar1', 'bar2', 'bar3', 'bar4'])

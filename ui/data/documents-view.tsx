@@ -19,6 +19,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   const [documents, setDocuments] = useState<readonly Doc[] | null>(null)
   const [cursor, setCursor] = useState<string | null>(null)
   const [failure, setFailure] = useState<unknown>(null)
+  const [isReading, setIsReading] = useState(true)
   // The first page, which has no filter, shows the paths of JSON fields.
   const [sample, setSample] = useState<readonly Doc[] | null>(null)
   const filterFields = filterFieldsOf(space, sample ?? [])
@@ -30,6 +31,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
     reading.current?.abort()
     reading.current = new AbortController()
     const {signal} = reading.current
+    setIsReading(true)
     try {
       const page = await readPage(space, {filters, cursor: from, limit}, signal)
       setDocuments([...earlier, ...page.documents])
@@ -42,6 +44,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
       setSample((first) => first ?? [])
       if (from === null) setDocuments(null)
     }
+    setIsReading(false)
   }
   useEffect(() => {
     setCursor(null)
@@ -79,10 +82,12 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
       {sample !== null && <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />}
       {failure !== null && <Failure reason={failure} />}
       <p class="fine" aria-live="polite">
-        {documents !== null &&
-          (documents.length === 0
-            ? t('No documents match.')
-            : t('{count} document(s) shown', {count: number(documents.length)}))}
+        {isReading
+          ? t('Reading the documents…')
+          : documents !== null &&
+            (documents.length === 0
+              ? t('No documents match.')
+              : t('{count} document(s) shown', {count: number(documents.length)}))}
       </p>
       {documents !== null && documents.length > 0 && (
         <Table label={t('Documents')} columns={['_id', ...fields]} rows={documents.map(rowOf)} />

@@ -44,7 +44,7 @@ const triedMax = 16
 export function Facets({space, fields: all, search: whole, filters, picks, round, onChange}: Props) {
   // Every document is a neighbour of a document or a vector, so only a text limits what is counted.
   const search = whole === null || whole.text === '' ? null : {...whole, limit: fusedRanks}
-  const useful = useLoaded(`${round}`, (signal) => usefulFields(space, all, signal))
+  const useful = useLoaded(JSON.stringify([all, round]), (signal) => usefulFields(space, all, signal))
   const fields = useful.value ?? []
   const counted = useLoaded(JSON.stringify([fields, search, filters, [...picks], round]), async (signal) => {
     if (fields.length === 0) return []

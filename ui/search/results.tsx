@@ -22,12 +22,12 @@ interface Props {
 export function Results({space, search: wanted, pictured, round, onFound}: Props) {
   const [showsCode, setShowsCode] = useState(false)
   const withVectors = {vector_value: pictured !== null}
-  const exactKey = JSON.stringify([{...wanted, effort: null}, round])
+  const exactKey = JSON.stringify([{...wanted, effort: null}, pictured, round])
   const {
     value: found,
     failure,
     isLoading,
-  } = useLoaded(JSON.stringify([wanted, round]), async (signal) => {
+  } = useLoaded(JSON.stringify([wanted, pictured, round]), async (signal) => {
     const answer = await find(space, wanted, signal, withVectors)
     onFound(wanted)
     return {...answer, search: wanted, exactKey, ranks: await ranksOf(space, wanted, answer.documents, signal)}

@@ -24,21 +24,20 @@ import {SearchBox} from './search-box.js'
 
 /** The documents that tell whether vectors are pictures, and which paths JSON fields have. */
 const sampleCount = 20
+/** A short wait spares a second search for pictures. With a dead partition, the sample takes ten seconds to fail. */
+const sampleWaitMs = 500
 
 export function SearchView({space}: {readonly space: SpaceInfo}) {
   const [round, setRound] = useState(0)
-  const {value, failure} = useLoaded(`${round}`, async (signal) => {
-    const hasModel = vectorFieldsOf(space).some(({model}) => model !== null)
-    const [{documents}, embeds] = await Promise.all([
-      readPage(space, {limit: sampleCount, vector_value: true}, signal),
-      hasModel && canEmbed(space, signal),
-    ])
-    return {sample: documents, embeds}
-  })
-  // Without them the search still works, and says by itself what is wrong with the space.
-  if (value === null && failure === null) return <p class="waiting">…</p>
+  const sample = useLoaded(`${round}`, (signal) => readPage(space, {limit: sampleCount, vector_value: true}, signal))
+  const patience = useLoaded('once', () => new Promise((resolve) => setTimeout(resolve, sampleWaitMs)))
+  const hasModel = vectorFieldsOf(space).some(({model}) => model !== null)
+  const {value: embeds} = useLoaded('once', async (signal) => hasModel && canEmbed(space, signal))
+  // Without the sample the search still works, and says by itself what is wrong with the space.
+  const awaitsSample = sample.value === null && sample.failure === null && patience.isLoading
+  if (embeds === null || awaitsSample) return <p class="waiting">…</p>
   return (
-    <Explorer {...{space, round}} onRepeat={() => setRound(round + 1)} {...(value ?? {sample: [], embeds: false})} />
+    <Explorer {...{space, embeds, round}} sample={sample.value?.documents ?? []} onRepeat={() => setRound(round + 1)} />
   )
 }
 
@@ -46,7 +45,7 @@ interface Props {
   readonly space: SpaceInfo
   readonly sample: readonly Doc[]
   readonly embeds: boolean
-  /** Grows when the same search is asked for again. It is in the key of every request. */
+  /** Grows when the same search is asked for again. Then everything is loaded anew. */
   readonly round: number
   readonly onRepeat: () => void
 }
