@@ -177,6 +177,8 @@ const chinese = {
   'Laying out the vectors…': '正在布局向量…',
   '{count} random document(s). Near ones are similar; the axes mean nothing.':
     '{count} 个随机文档。相近的点彼此相似；坐标轴没有含义。',
+  'They are chosen among only {count} of the {of} documents: the oldest of their partitions.':
+    '它们仅从 {of} 个文档中的 {count} 个里选出，即各自分区中最早写入的文档。',
   'A map of {count} document(s)': '{count} 个文档的地图',
   'Running now': '正在运行',
   'None at the moment.': '目前没有。',

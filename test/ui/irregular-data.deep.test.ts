@@ -248,6 +248,20 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(faults).toEqual([])
   })
 
+  test('the map says when it is of the oldest documents only', async () => {
+    await addSpace('long', [vector('a', 1, 'FLAT')])
+    await upsert(
+      'long',
+      Array.from({length: 10_001}, (_, n) => ({_id: `${n}`, a: [n]})),
+    )
+    const {page, faults} = await open('data/db/long/map')
+    await page.getByText('among only 10,000 of the 10,001 documents: the oldest').waitFor()
+    await page.getByRole('link', {name: 'db/odd'}).click()
+    await page.getByText('15 random documents').waitFor()
+    expect(await page.getByText('the oldest').count()).toBe(0)
+    expect(faults).toEqual([])
+  })
+
   test('a request follows the address, and outlasts a change of language', async () => {
     const {page, faults} = await open('rest?path=/servers')
     await page.getByLabel('Path').waitFor()

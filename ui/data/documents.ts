@@ -93,8 +93,14 @@ const idsAtOnce = 100
 /** The type keeps this equal to the limit of the router. */
 const pageMax: typeof limits.page.max = 10_000
 
+interface Sample {
+  readonly documents: readonly Doc[]
+  /** The number of documents among which they were chosen. */
+  readonly among: number
+}
+
 /** Random documents with their vectors, chosen among the first of each partition. */
-export async function sampleDocuments(space: SpaceInfo, count: number, signal: AbortSignal): Promise<readonly Doc[]> {
+export async function sampleDocuments(space: SpaceInfo, count: number, signal: AbortSignal): Promise<Sample> {
   const all = space.partitions ?? []
   const filled = all.filter(({doc_num}) => doc_num > 0)
   // The first documents may have come since the page has read the space.
@@ -106,11 +112,12 @@ export async function sampleDocuments(space: SpaceInfo, count: number, signal: A
       return ask<DocPage>('document/scroll', {body, signal})
     }),
   )
-  const ids = shuffled(pages.flatMap(({documents}) => (documents ?? []).map(({_id}) => _id))).slice(0, count)
+  const first = pages.flatMap(({documents}) => (documents ?? []).map(({_id}) => _id))
+  const ids = shuffled(first).slice(0, count)
   const found: Doc[] = []
   for (let at = 0; at < ids.length; at += idsAtOnce)
     found.push(...(await readDocuments(space, ids.slice(at, at + idsAtOnce), signal)))
-  return found
+  return {documents: found, among: first.length}
 }
 
 function shuffled<T>(items: readonly T[]): readonly T[] {

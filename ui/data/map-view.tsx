@@ -23,7 +23,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
   const [vectorField, setVectorField] = useState(fields[0]?.name ?? '')
   const [colourField, setColourField] = useState(filterFieldsOf(space)[0]?.name ?? scalars[0]?.name ?? '_id')
   const [pointed, setPointed] = useState<Doc | null>(null)
-  const {documents, sampleCount, places, share, failure} = useMap(space, vectorField)
+  const {documents, among, places, share, failure} = useMap(space, vectorField)
   const colouring = useMemo(() => colouringBy(colourField, documents), [colourField, documents])
   const hasPictures = useMemo(() => arePictures(documents.slice(0, 20), vectorField), [documents])
   if (fields.length === 0) return <p>{t('This space has no vector field.')}</p>
@@ -65,8 +65,16 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
         </ul>
       </div>
       <p class="fine" aria-live="polite">
-        {failure === null && caption(space, documents.length, sampleCount, share)}
+        {failure === null && caption(space, documents.length, among, share)}
       </p>
+      {among > 0 && among < space.doc_num && (
+        <p class="fine">
+          {t('They are chosen among only {count} of the {of} documents: the oldest of their partitions.', {
+            count: number(among),
+            of: number(space.doc_num),
+          })}
+        </p>
+      )}
       {failure !== null && <Failure reason={failure} />}
       <div class="scatter">
         <Scatter
@@ -92,9 +100,9 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
   )
 }
 
-function caption(space: SpaceInfo, count: number, sampleCount: number, share: number): string {
+function caption(space: SpaceInfo, count: number, among: number, share: number): string {
   if (share < 1) return t('Laying out the vectors…')
-  if (sampleCount === 0) return hasFaults(space) ? '' : t('This space has no documents yet.')
+  if (among === 0) return hasFaults(space) ? '' : t('This space has no documents yet.')
   if (count === 0) return t('None of the random documents has this vector.')
   return t('{count} random document(s). Near ones are similar; the axes mean nothing.', {count: number(count)})
 }
@@ -102,14 +110,15 @@ function caption(space: SpaceInfo, count: number, sampleCount: number, share: nu
 interface Mapped {
   /** Those of the sample that have the vector. */
   readonly documents: readonly Doc[]
-  readonly sampleCount: number
+  /** The number of documents among which the sample was chosen. */
+  readonly among: number
   readonly places: Places
   /** How far the layout is, from 0 to 1. */
   readonly share: number
   readonly failure: unknown
 }
 
-const nothingYet: Mapped = {documents: [], sampleCount: 0, places: [], share: 0, failure: null}
+const nothingYet: Mapped = {documents: [], among: 0, places: [], share: 0, failure: null}
 
 function useMap(space: SpaceInfo, field: string): Mapped {
   const [mapped, setMapped] = useState(nothingYet)
@@ -120,9 +129,9 @@ function useMap(space: SpaceInfo, field: string): Mapped {
       const dimension = (space.schema?.fields ?? []).find(({name}) => name === field)?.dimension ?? 1
       const count = Math.min(documentsMax, Math.ceil(numbersMax / dimension))
       const [sample, {layOut}] = await Promise.all([sampleDocuments(space, count, signal), import('./embedding.js')])
-      const documents = sample.filter((document) => Array.isArray(document[field]))
+      const documents = sample.documents.filter((document) => Array.isArray(document[field]))
       const show = (places: Places, share: number) =>
-        setMapped({documents, sampleCount: sample.length, places, share, failure: null})
+        setMapped({documents, among: sample.among, places, share, failure: null})
       if (documents.length < documentsMin)
         return show(
           documents.map((_, at) => [at, 0]),
