@@ -1,9 +1,15 @@
 /** What the routers and partition servers are doing, and what was slow. */
 import type {RequestRecord, ServedBy} from '../src/entity/request-record.js'
-import {Command, Failure, ScrollArea, usePolled} from './parts.js'
+import {Command, Failure, Reasons, ScrollArea, usePolled} from './parts.js'
 import {number, t, type Word} from './words.js'
 
 type Served = RequestRecord & ServedBy
+
+interface RequestList {
+  readonly requests: readonly Served[]
+  /** The processes that did not answer. */
+  readonly errors?: readonly (ServedBy & {readonly error: string})[]
+}
 
 const readEveryMs = 3_000
 const shownMax = 25
@@ -16,9 +22,18 @@ export function RequestsView() {
         title="Running now"
         path="ui/requests"
         none="None at the moment."
+        rank={({ms}) => ms}
+        listCommand="vearchctl requests list"
         command={({id}) => `vearchctl requests kill ${id}`}
       />
-      <Requests title="Slow ones" path="ui/requests/slow" none="None was slow." />
+      <Requests
+        title="Slow ones"
+        path="ui/requests/slow"
+        none="None was slow."
+        rank={({since, ms}) => Date.parse(since) + ms}
+        listCommand="vearchctl requests slow"
+        isHistory
+      />
     </>
   )
 }
@@ -27,17 +42,29 @@ interface Props {
   readonly title: Word
   readonly path: string
   readonly none: Word
+  /** The highest comes first, as in the list of the command. */
+  readonly rank: (request: Served) => number
+  readonly listCommand: string
+  /** Such a list stays true when there is no newer one. */
+  readonly isHistory?: boolean
   readonly command?: (request: Served) => string
 }
 
-function Requests({title, path, none, command}: Props) {
-  const {value, failure} = usePolled<{readonly requests: readonly Served[]}>(path, readEveryMs)
-  const requests = value === null ? null : wholeOnes(value.requests).slice(0, shownMax)
+function Requests({title, path, none, rank, listCommand, isHistory = false, command}: Props) {
+  const {value, failure} = usePolled<RequestList>(path, readEveryMs)
+  const list = failure === null || isHistory ? value : null
+  const requests = list === null ? null : wholeOnes(list.requests).toSorted((a, b) => rank(b) - rank(a))
   return (
     <section class="card" aria-label={t(title)}>
       <h2>{t(title)}</h2>
       {failure !== null && <Failure reason={failure} />}
-      {requests?.length === 0 && <p class="calm">{t(none)}</p>}
+      {list?.errors !== undefined && (
+        <div class="failure" role="alert">
+          <p>{t('The requests of these nodes are missing, because they did not answer:')}</p>
+          <Reasons reasons={list.errors.map((unheard) => `${nodeOf(unheard)}: ${unheard.error}`)} />
+        </div>
+      )}
+      {requests?.length === 0 && failure === null && list?.errors === undefined && <p class="calm">{t(none)}</p>}
       {requests !== null && requests.length > 0 && (
         <ScrollArea label={t(title)}>
           <table>
@@ -52,7 +79,7 @@ function Requests({title, path, none, command}: Props) {
               </tr>
             </thead>
             <tbody>
-              {requests.map((request) => (
+              {requests.slice(0, shownMax).map((request) => (
                 <tr key={`${request.node} ${request.id}`}>
                   <th scope="row">{number(request.ms)}</th>
                   <td>
@@ -61,7 +88,7 @@ function Requests({title, path, none, command}: Props) {
                     {command !== undefined && request.role === 'router' && <Command text={command(request)} />}
                   </td>
                   <td>{placeOf(request)}</td>
-                  <td>{request.role === 'ps' ? t('Server {id}', {id: request.node}) : `router ${request.node}`}</td>
+                  <td>{nodeOf(request)}</td>
                   <td>
                     <Phases request={request} />
                   </td>
@@ -72,15 +99,23 @@ function Requests({title, path, none, command}: Props) {
           </table>
         </ScrollArea>
       )}
+      {requests !== null && requests.length > shownMax && (
+        <p class="fine">
+          {t('and {count} more', {count: number(requests.length - shownMax)})}: <Command text={listCommand} />
+        </p>
+      )}
     </section>
   )
 }
 
-/** The longest first, without the calls of partition servers that are parts of another one in the list. */
+/** Without the calls of partition servers that are parts of another one in the list. */
 function wholeOnes(requests: readonly Served[]): readonly Served[] {
   const ids = new Set(requests.map(({id}) => id))
-  const whole = requests.filter(({part_of: router}) => router === undefined || !ids.has(router))
-  return whole.toSorted((a, b) => b.ms - a.ms)
+  return requests.filter(({part_of: router}) => router === undefined || !ids.has(router))
+}
+
+function nodeOf({role, node}: ServedBy): string {
+  return role === 'ps' ? t('Server {id}', {id: node}) : `router ${node}`
 }
 
 function placeOf({db_name, space_name, partition_id}: Served): string {

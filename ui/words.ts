@@ -184,6 +184,7 @@ const chinese = {
   'None at the moment.': '目前没有。',
   'Slow ones': '慢请求',
   'None was slow.': '没有慢请求。',
+  'The requests of these nodes are missing, because they did not answer:': '以下节点没有响应，因此缺少它们的请求：',
   Request: '请求',
   Space: '空间',
   Where: '位置',

@@ -262,6 +262,30 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(faults).toEqual([])
   })
 
+  test('lists the newest slow requests, says what is missing, and shows none as running after a failure', async () => {
+    const {page, faults} = await open('rest')
+    // The later a request is, the shorter it is.
+    const requests = Array.from({length: 30}, (_, n) => ({
+      ...{id: `${n}`, role: 'ps', node: '1', route: 'search', phases: {}},
+      ...{since: new Date(n * 60_000).toISOString(), ms: 90 - n},
+    }))
+    const errors = [{role: 'ps', node: '3', error: 'timeout'}]
+    await page.route(/ui\/requests/, (route) => route.fulfill({json: {code: 0, data: {requests, errors}}}))
+    await page.getByRole('link', {name: 'Requests', exact: true}).click()
+    const [running, slow] = ['.card[aria-label="Running now"]', '.card[aria-label="Slow ones"]']
+    const times = requests.map(({ms}) => `${ms}`)
+    await texts(page, `${running} tbody th`).toEqual(times.slice(0, 25))
+    await texts(page, `${slow} tbody th`).toEqual(times.toReversed().slice(0, 25))
+    await page.getByText('and 5 more: vearchctl requests list').waitFor()
+    await page.getByText('and 5 more: vearchctl requests slow').waitFor()
+    await texts(page, `${slow} [role=alert] li`).toEqual(['Server 3: timeout'])
+    await page.route(/ui\/requests/, (route) => route.abort())
+    await texts(page, 'p[role=alert]').toHaveLength(2)
+    await texts(page, `${running} tbody th`).toEqual([])
+    await texts(page, `${slow} tbody th`).toHaveLength(25)
+    expect(faults).toEqual([])
+  })
+
   test('a request follows the address, and outlasts a change of language', async () => {
     const {page, faults} = await open('rest?path=/servers')
     await page.getByLabel('Path').waitFor()
