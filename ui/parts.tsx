@@ -53,26 +53,31 @@ export function isAccountRefusal(reason: unknown): reason is Refusal {
   return reason instanceof Refusal && reason.isForAccount
 }
 
-export function messageOf(reason: unknown): string {
+/** A router names the privilege that is lacking, but not whether the route needs the right to write it. */
+export function messageOf(reason: unknown, needsWrite = false): string {
   // The browser's own text for this is `Failed to fetch` or the like.
   if (reason instanceof TypeError || (reason instanceof DOMException && reason.name === 'TimeoutError'))
     return t('the router does not answer')
-  if (isAccountRefusal(reason)) return accountFault(reason.message)
+  if (isAccountRefusal(reason)) return accountFault(reason.message, needsWrite)
   return reason instanceof Error ? reason.message : String(reason)
 }
 
 /** Routers refuse accounts with the texts of Vearch. */
-function accountFault(text: string): string {
+function accountFault(text: string, needsWrite: boolean): string {
   const [, resource] = /privilege for resource: (\w+)/.exec(text) ?? []
+  if (resource !== undefined && needsWrite)
+    return t('The role of your account lacks the right to write {resource}.', {resource})
   if (resource !== undefined) return t('The role of your account lacks the privilege {resource}.', {resource})
+  if (/closed to confined roles/.test(text))
+    return t('The role of your account is confined to some spaces, and this is about the whole cluster.')
   if (/it is the signkey/.test(text))
     return t('This is the signkey, but root has the one of the first start, or a password that was set since.')
   if (/auth header (user|password)/.test(text)) return t('The user name or the password is wrong.')
   return t('Your account may not read this: {reason}', {reason: text})
 }
 
-export function Failure({reason}: {readonly reason: unknown}) {
-  const message = messageOf(reason)
+export function Failure({reason, needsWrite = false}: {readonly reason: unknown; readonly needsWrite?: boolean}) {
+  const message = messageOf(reason, needsWrite)
   return (
     <p class="failure" role="alert">
       {isAccountRefusal(reason) ? message : t('That did not work: {reason}', {reason: message})}

@@ -57,7 +57,7 @@ function Requests({title, path, none, rank, listCommand, isHistory = false, comm
   return (
     <section class="card" aria-label={t(title)}>
       <h2>{t(title)}</h2>
-      {failure !== null && <Failure reason={failure} />}
+      {failure !== null && <Failure reason={failure} needsWrite />}
       {list?.errors !== undefined && (
         <div class="failure" role="alert">
           <p>{t('The requests of these nodes are missing, because they did not answer:')}</p>

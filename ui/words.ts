@@ -102,6 +102,9 @@ const chinese = {
   '{bytes} a vector': '每个向量 {bytes}',
   'Your account may not read this: {reason}': '您的账号无权读取：{reason}',
   'The role of your account lacks the privilege {resource}.': '您账号的角色缺少权限 {resource}。',
+  'The role of your account lacks the right to write {resource}.': '您账号的角色缺少 {resource} 的写权限。',
+  'The role of your account is confined to some spaces, and this is about the whole cluster.':
+    '您账号的角色仅限于部分空间，而此内容涉及整个集群。',
   'The user name or the password is wrong.': '用户名或密码错误。',
   'This is the signkey, but root has the one of the first start, or a password that was set since.':
     '这是 signkey，但 root 的密码是首次启动时的 signkey，或之后设置的密码。',

@@ -204,6 +204,20 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     expect(faults).toEqual([])
   })
 
+  test.each([
+    ['reader', 'ReadOnly', {}, 'lacks the right to write ResourceCluster.'],
+    ['tenant', 'WriteRead', {confined_to: ['db/things']}, 'is confined to some spaces'],
+  ])('tells a %s why it may not see requests', async (name, right, more, why) => {
+    await cluster.ask('POST', '/roles', {name, privileges: {ResourceCluster: right}, ...more})
+    await cluster.ask('POST', '/users', {name, password: 'its own', role_name: name})
+    const {page, faults} = await visit(browser, `${url}#/requests`)
+    await page.getByLabel('User').fill(name)
+    await page.getByLabel('Password').fill('its own')
+    await page.keyboard.press('Enter')
+    expect(await page.getByRole('region', {name: 'Slow ones'}).getByRole('alert').textContent()).toContain(why)
+    expect(faults).toEqual([])
+  })
+
   test('shows that a server has died, and what to do', async () => {
     const {page, faults} = await signedIn('cluster')
     await page.getByRole('heading', {name: 'Server 3'}).waitFor()
