@@ -7,7 +7,6 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {refused, tolerating} from '../../errors/coded-error.js'
 import type {Keys} from '../../meta/keys.js'
 import type {KeyValue} from '../../meta/store.js'
-import type {Change} from '../session/changes/guarded-writer.js'
 import type {Step} from './plan.js'
 import type {StepExecutor} from './plan-run.js'
 import {decodedText} from './record-text.js'
@@ -19,7 +18,10 @@ export interface MasterCaller {
 export interface RecordWriter {
   get(key: string): Promise<KeyValue | null>
   /** Applies all changes or none, and only if every key is as it was read. Errors: GUARD_FAILED. */
-  apply(action: string, changes: readonly Change[]): Promise<unknown>
+  apply(
+    action: string,
+    changes: readonly {key: string; before: KeyValue | null; after: string | null}[],
+  ): Promise<unknown>
 }
 
 /** The values of `method` in Vearch's request to change a member. */

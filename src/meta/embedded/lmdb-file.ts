@@ -2,6 +2,7 @@ import {spawnSync} from 'node:child_process'
 import {createRequire} from 'node:module'
 import {dirname} from 'node:path'
 import type {Disk, DiskFile} from '../../env/disk.js'
+import {childEnvironment} from '../../env/process/child-environment.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {databasesMax} from './databases.js'
 
@@ -50,7 +51,10 @@ function crashesReader(directory: string): boolean {
     const env = require(process.argv[1]).open({path: process.argv[2], noSubdir: false, readOnly: true, maxDbs: ${databasesMax}})
     for (const name of [...env.getKeys()]) env.openDB(name, {encoding: 'binary', keyEncoding: 'binary'}).getRange().forEach(() => {})`
   const lmdb = createRequire(import.meta.url).resolve('lmdb')
-  return spawnSync(process.execPath, ['-e', script, lmdb, directory], {stdio: 'ignore'}).signal === 'SIGBUS'
+  return (
+    spawnSync(process.execPath, ['-e', script, lmdb, directory], {stdio: 'ignore', env: childEnvironment()}).signal ===
+    'SIGBUS'
+  )
 }
 
 async function readHead(file: DiskFile, position: number): Promise<Buffer | null> {
