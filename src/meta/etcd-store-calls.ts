@@ -44,6 +44,10 @@ export interface Endpoint {
   avoidUntilMs: number
   /** Whether it was found to speak no TLS, which the options allow. */
   isPlain: boolean
+  /** Since when calls have found no connection; null if the last one found one. */
+  unconnectedSinceMs: number | null
+  /** Clients share a connection only if they were made with the same number. */
+  attempt: number
 }
 
 const callTimeoutMs = 5_000
@@ -51,6 +55,7 @@ const attemptTimeoutMs = 1_000
 const authenticationTimeoutMs = 5_000
 /** Lets the deadline error of gRPC, which says more, arrive before our own. */
 const lateMs = 100
+const connectTimeoutMs = 5_000
 const avoidMs = 1_000
 const backoffFirstMs = 20
 const backoffMaxMs = 500
@@ -71,8 +76,8 @@ export class EtcdCalls {
     if (options.endpoints.length === 0) throw new CodedError('CONFIG_ERROR', 'the address of etcd is not configured')
     this.#logsIn = options.onlyIfAsked !== true
     this.#endpoints = options.endpoints.map((address) => {
-      const place = {address, isPlain: false}
-      return {...place, client: this.connect(place), avoidUntilMs: 0}
+      const place = {address, isPlain: false, attempt: 0}
+      return {...place, client: this.connect(place), avoidUntilMs: 0, unconnectedSinceMs: null}
     })
     this.#current = env.random.below(this.#endpoints.length)
   }
@@ -113,10 +118,10 @@ export class EtcdCalls {
   /**
    * Makes a separate client for one endpoint, which the caller has to close. Clients of one endpoint share a connection.
    */
-  connect({address, isPlain}: Pick<Endpoint, 'address' | 'isPlain'>): Etcd3 {
+  connect({address, isPlain, attempt}: Pick<Endpoint, 'address' | 'isPlain' | 'attempt'>): Etcd3 {
     const {user = '', password = '', tls} = this.options
     const host = tls === undefined ? address : etcdAuthority(address)
-    const anonymous = clientOptions(host, isPlain ? undefined : tls, () => this.env.clock.wallMs())
+    const anonymous = clientOptions(host, isPlain ? undefined : tls, attempt, () => this.env.clock.wallMs())
     if (!this.#logsIn || user === '') return new Etcd3(anonymous)
     const client = new Etcd3({...anonymous, auth: {username: user, password}})
     // etcd3 would log in over a channel that it never closes, without our TLS settings and pauses between connections.
@@ -145,6 +150,16 @@ export class EtcdCalls {
   close(): void {
     this.#closed = true
     for (const {client} of this.#endpoints) client.close()
+  }
+
+  /** gRPC has no connect timeout, and while packets are dropped, the kernel pauses for up to a minute between its attempts. */
+  #connectAgainIfDue(endpoint: Endpoint): void {
+    const nowMs = this.env.clock.nowMs()
+    endpoint.unconnectedSinceMs ??= nowMs
+    if (nowMs - endpoint.unconnectedSinceMs < connectTimeoutMs) return
+    endpoint.unconnectedSinceMs = nowMs
+    endpoint.attempt++
+    this.#replace(endpoint, endpoint.client)
   }
 
   /** Several calls can find the same token invalid; the first of them replaces the client. */
@@ -187,7 +202,9 @@ export class EtcdCalls {
       try {
         // etcd3 cannot cancel a unary call. After an abort, the call is left to end at its deadline.
         const answer = orAborted(send(client, {deadline}, endpoint.address), late.signal)
-        return await orAborted(answer, signal).finally(() => timer.cancel())
+        const value = await orAborted(answer, signal).finally(() => timer.cancel())
+        endpoint.unconnectedSinceMs = null
+        return value
       } catch (thrown) {
         if (signal?.aborted) throw cancelled(signal, repeatable ? 'rejected' : 'unknown')
         if (this.followTls(endpoint, isPlain, thrown) && clock.nowMs() < endsAtMs) continue
@@ -204,6 +221,7 @@ export class EtcdCalls {
           continue
         }
         this.avoid(endpoint)
+        if (failure.reason.startsWith('no connection within')) this.#connectAgainIfDue(endpoint)
         const outcome = failure.executed && !repeatable ? 'unknown' : 'rejected'
         if (outcome === 'unknown' || clock.nowMs() + pauseMs >= endsAtMs)
           throw unreachable(`${endpoint.address}: ${failure.reason}`, outcome, thrown)
@@ -255,10 +273,11 @@ const requireLeader: Interceptor = (options, nextCall) =>
     },
   })
 
-function clientOptions(address: string, tls: EtcdTls | undefined, wallMs: () => number): IOptions {
+function clientOptions(address: string, tls: EtcdTls | undefined, attempt: number, wallMs: () => number): IOptions {
   return {
     hosts: address,
     grpcOptions: {
+      'vearchctl.attempt': attempt,
       'grpc.max_receive_message_length': -1,
       'grpc.keepalive_time_ms': keepaliveMs,
       'grpc.keepalive_timeout_ms': keepaliveTimeoutMs,
