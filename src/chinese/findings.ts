@@ -251,6 +251,8 @@ export const findingsChinese = {
   'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.':
     '客户端只能通过路由节点访问文档。路由节点不保存数据：请在其机器上重新启动，或在另一台机器上启动一个并让客户端改用它。不会恢复的路由节点用 `vearchctl router forget` 移除。',
   'not responding: {detail}; start it again': '无响应：{detail}；请重新启动',
+  'router {router} runs, but does not reach etcd, so it does not notice changes of spaces, servers and accounts':
+    '路由节点 {router} 在运行，但连不上 etcd，因此无法得知空间、服务器和账户的变更',
   'it runs, but clients refuse its expired certificate': '它在运行，但客户端拒绝其已过期的证书',
   'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again':
     '接受连接但无响应：进程繁忙或已冻结；如果持续如此，请结束它并重新启动',

@@ -21,9 +21,11 @@ export async function unreachedServers(
       replicas.markReached(name)
       return []
     } catch (thrown) {
-      const {errorName, detail} = toCodedError(thrown)
-      const late = errorName === 'TIMEOUT' || errorName === 'SERVICE_UNAVAILABLE'
-      return late && !replicas.isFaulty(name) ? [] : [{node_id: name, error: detail, late}]
+      const {errorName, detail, outcome} = toCodedError(thrown)
+      const isSlow = errorName === 'TIMEOUT' || errorName === 'SERVICE_UNAVAILABLE'
+      // A ping that could not even be sent has found no connection.
+      const late = isSlow && (errorName !== 'TIMEOUT' || outcome === 'unknown')
+      return isSlow && !replicas.isFaulty(name) ? [] : [{node_id: name, error: detail, late}]
     }
   })
   return (await Promise.all(found)).flat()

@@ -1,8 +1,8 @@
 import {texts} from '../../messages/message.js'
 import {expiredCertificate, isThere, type NoAnswer} from '../../snapshot/answer.js'
-import {machineOfRouter} from '../../snapshot/cluster-snapshot.js'
-import {lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
-import {degradation, doctorCheck, evidence, keyEvidence, ofCluster, ofRouter, outage} from '../finding.js'
+import {type ClusterSnapshot, machineOfRouter} from '../../snapshot/cluster-snapshot.js'
+import {isQuotaReached, lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
+import {degradation, doctorCheck, evidence, type Found, keyEvidence, ofCluster, ofRouter, outage} from '../finding.js'
 import {nextForSilentProcess, startFacts, usualStart} from '../remedies/start-commands.js'
 
 const say = texts({
@@ -12,6 +12,8 @@ const say = texts({
   'VC138.taken':
     'it is not running, and another program listens at its address ({detail}): end that or change router.port, then start the router',
   'VC138.expired': 'it runs, but clients refuse its expired certificate',
+  'VC138.cutOff':
+    'router {router} runs, but does not reach etcd, so it does not notice changes of spaces, servers and accounts',
   'VC138.none':
     'no router is running, so clients cannot reach the documents[; {placeholder} stands for the configuration file of the cluster]',
   'health.noRouter': 'no router serves, so clients cannot reach the documents',
@@ -39,21 +41,40 @@ export const vc138 = doctorCheck({
       const next = startRouter
       return [{severity: 'critical', subject: ofCluster, message, evidence: [records], next, health: outage(none)}]
     }
-    return routerFaults(snapshot).map(({address, detail, noAnswer, source}) => ({
-      severity: isCritical ? 'critical' : 'warning',
-      subject: ofRouter(address),
-      health: isCritical
-        ? outage(none, say('health.router', {router: address, detail}))
-        : degradation(say('health.router', {router: address, detail})),
-      message: faultMessage(noAnswer),
-      evidence: [evidence(source, {noAnswer: detail})],
-      next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
-        usual: startRouter,
-        machine: machineOfRouter(address),
+    const silent = routerFaults(snapshot).map(
+      ({address, detail, noAnswer, source}): Found => ({
+        severity: isCritical ? 'critical' : 'warning',
+        subject: ofRouter(address),
+        health: isCritical
+          ? outage(none, say('health.router', {router: address, detail}))
+          : degradation(say('health.router', {router: address, detail})),
+        message: faultMessage(noAnswer),
+        evidence: [evidence(source, {noAnswer: detail})],
+        next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
+          usual: startRouter,
+          machine: machineOfRouter(address),
+        }),
       }),
-    }))
+    )
+    return [...silent, ...withoutLease(snapshot)]
   },
 })
+
+function* withoutLease(snapshot: ClusterSnapshot): Iterable<Found> {
+  if (snapshot.metadata.rememberedAtMs !== undefined || isQuotaReached(snapshot)) return
+  for (const [router, {answered, source}] of snapshot.routers) {
+    if (!answered || snapshot.metadata.routers.has(router)) continue
+    const message = say('VC138.cutOff', {router})
+    const next = `vearchctl master etcd status  # on ${machineOfRouter(router)}`
+    yield {
+      subject: ofRouter(router),
+      message,
+      evidence: [evidence(source, {lease: null})],
+      next,
+      health: degradation(message),
+    }
+  }
+}
 
 function faultMessage(noAnswer: NoAnswer) {
   const {detail, isTaken = false} = noAnswer
