@@ -52,6 +52,10 @@ export class ServerHeartbeat {
     return this.#keeper.ageMs
   }
 
+  get hasLease(): boolean {
+    return this.#keeper.state === 'registered'
+  }
+
   /** Errors: NODE_ID_LIVE_ELSEWHERE. */
   async start(signal: AbortSignal): Promise<void> {
     this.#unsubscribe = this.partitions.onChange(() => void this.#updates.run(() => this.#update()))

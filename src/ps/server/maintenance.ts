@@ -69,7 +69,22 @@ export class Maintenance {
       byRoot.set(root, exhausted)
       partition.settings.measured(exhausted)
       if (exhausted) partition.resign('disk or memory is full')
+      else if (!partition.stopped) this.#relieveLeader(partition)
     }
+  }
+
+  /**
+   * Asks a leader without a lease for its leadership, because masters do not use such a server. The leader cannot decide
+   * this itself: it does not know whether the others reach etcd.
+   */
+  #relieveLeader({id: partitionId, leadership: {leader}}: PartitionReplica): void {
+    const {nodeId, rpc, env, withoutLease} = this.host
+    const place = leader === null || leader === nodeId ? null : withoutLease?.(leader)
+    if (place == null) return
+    rpc.call(place, 'transferLeadership', {partitionId, to: nodeId}, {timeoutMs: measureMs}).then(
+      () => env.log.info('partition.leader.relieved', {partitionId, from: place.node}),
+      () => {},
+    )
   }
 
   /** Checks for deleted files before a report to an operator, and waits at most `checkWaitMs` for the disk. */

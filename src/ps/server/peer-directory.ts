@@ -1,28 +1,36 @@
 /**
  * The addresses of the other servers according to the metadata. Raft needs an address synchronously, so a watch keeps
  * this copy up to date. The address of a server that has disappeared is kept, because it is the best guess until the
- * server registers again.
+ * server registers again. That of a server which had disappeared before this one started is in the record of its failure.
  */
 import type {NodeId} from '../../entity/ids.js'
-import type {Server} from '../../entity/server.js'
+import type {FailServer, Server} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import type {NodePlace} from '../../env/net/introduction.js'
 import type {Address} from '../../env/net/network.js'
 import {decodeRecord, type MetaRepository} from '../../meta/repository.js'
+import type {KeyValue} from '../../meta/store.js'
 import type {RaftChannel} from '../../raftstore/transport/transport.js'
+
+/** A server that was too busy to renew its lease, or whose etcd has just come back, registers again within this time. */
+const returnMs = 5_000
 
 export class PeerDirectory {
   readonly #servers = new Map<NodeId, Server>()
+  /** The keys of the servers that have a lease. */
+  readonly #leased = new Set<string>()
+  #leaseEndedAtMs = 0
   readonly #stop = new AbortController()
-  #following: Promise<void> = Promise.resolve()
+  #following: Promise<unknown> = Promise.resolve()
 
   constructor(
     private readonly repository: MetaRepository,
-    private readonly env: Pick<Env, 'log'>,
+    private readonly env: Pick<Env, 'clock' | 'log'>,
   ) {}
 
   start(): void {
-    this.#following = this.#follow()
+    const {serverPrefix, failServerPrefix} = this.repository.keys
+    this.#following = Promise.all([this.#follow(serverPrefix), this.#follow(failServerPrefix)])
   }
 
   async stop(): Promise<void> {
@@ -42,21 +50,36 @@ export class PeerDirectory {
     return server === undefined ? null : {node, host: server.ip, port: server.rpc_port}
   }
 
-  async #follow(): Promise<void> {
-    const {store, keys} = this.repository
-    for await (const message of store.watch(keys.serverPrefix, {signal: this.#stop.signal})) {
-      const values =
-        message.type === 'snapshot'
-          ? message.kvs.map(({value}) => value)
-          : message.events.flatMap((event) => (event.type === 'put' ? [event.kv.value] : []))
-      for (const value of values) this.#take(value)
+  /** The address of a server that has been without a lease for a while; null for any other. */
+  withoutLease(node: NodeId): NodePlace | null {
+    const isSettled = this.env.clock.nowMs() - this.#leaseEndedAtMs >= returnMs
+    return isSettled && !this.#leased.has(this.repository.keys.server(node)) ? this.rpc(node) : null
+  }
+
+  async #follow(prefix: string): Promise<void> {
+    for await (const message of this.repository.store.watch(prefix, {signal: this.#stop.signal})) {
+      if (message.type === 'events') {
+        for (const event of message.events) {
+          if (event.type === 'put') this.#take(event.kv)
+          else this.#end(event.key)
+        }
+        continue
+      }
+      for (const key of this.#leased) if (key.startsWith(prefix)) this.#end(key)
+      for (const kv of message.kvs) this.#take(kv)
     }
   }
 
-  #take(value: Uint8Array): void {
+  #end(key: string): void {
+    if (this.#leased.delete(key)) this.#leaseEndedAtMs = this.env.clock.nowMs()
+  }
+
+  #take({key, value}: KeyValue): void {
     try {
-      const server = decodeRecord<Server>(value)
-      this.#servers.set(server.name, server)
+      const isLeased = key.startsWith(this.repository.keys.serverPrefix)
+      if (isLeased) this.#leased.add(key)
+      const server = isLeased ? decodeRecord<Server>(value) : decodeRecord<FailServer>(value).server
+      if (isLeased || !this.#servers.has(server.name)) this.#servers.set(server.name, server)
     } catch (thrown) {
       this.env.log.warn('ps.peer.unreadable', {reason: (thrown as Error).message})
     }
