@@ -229,6 +229,11 @@ export class Master {
     })
   }
 
+  /** Whether this master does not reach etcd. */
+  get isCutOff(): boolean {
+    return this.#session.isCutOff
+  }
+
   /**
    * Resolves when requests can be served: the view is loaded, the root user exists, and this master is listed as a
    * member. If etcd is full, nothing can be written. The master then serves what it can, because operators need it to

@@ -25,6 +25,8 @@ export interface Claim {
 }
 
 export class MasterSession {
+  /** Whether the last renewal of the lease has failed. */
+  isCutOff = false
   #lease: LeaseId | null = null
   #running: Promise<void> | null = null
   #claims = 0
@@ -101,10 +103,12 @@ export class MasterSession {
       if (signal.aborted) return
       try {
         await this.renew({signal})
+        this.isCutOff = false
         waitMs = (this.ttlSeconds * 1_000) / renewalsPerTtl
       } catch (thrown) {
         if (signal.aborted) return
         this.log.warn('master.session.unreachable', {error: toCodedError(thrown).message})
+        this.isCutOff = true
         waitMs = retryMs
       }
     }

@@ -1,17 +1,19 @@
 /**
  * Forwards requests that a master answers: method, path, body and the client's credentials. The first master is chosen
  * at random, and the others are asked only if repeating the request is safe. The master that failed most recently
- * is asked last, because each request to a frozen one waits for its timeout.
+ * is asked last, because each request to a frozen one, or to one that does not reach etcd, waits for its timeout.
  *
  * A GET is repeated after any failure. Any other request is repeated only if it was certainly not sent, because
  * otherwise the first master may have carried it out.
  */
 
+import {Buffer} from 'node:buffer'
 import type {MasterConfig} from '../config/config.js'
 import {basicAuth} from '../entity/basic-auth.js'
 import {jsonOrNull} from '../entity/json.js'
 import type {Env} from '../env/env.js'
 import {CodedError} from '../errors/coded-error.js'
+import {etcdUnreachable} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'
 
 export interface ProxiedCall {
@@ -64,7 +66,9 @@ export class MasterProxy {
     for (const entry of this.#inOrderOfAsking()) {
       const master = `${entry.address}:${entry.api_port}`
       try {
-        return await this.send(`http://${master}${request.url}`, this.#call(request))
+        const answer = await this.send(`http://${master}${request.url}`, this.#call(request))
+        if (answer.status >= 500 && Buffer.from(answer.body).includes(etcdUnreachable)) this.#lastFailed = entry
+        return answer
       } catch (thrown) {
         this.#lastFailed = entry
         const code = codeOf(thrown)

@@ -9,7 +9,7 @@ import {MasterProxy, type ProxiedRequest} from '../../src/router/master-proxy.js
 import {startLostHost} from '../harness/lost-host.js'
 import {testConfig, testEnv} from '../ps/fixtures.js'
 
-type Behaviour = 'answer' | 'hang' | 'cut'
+type Behaviour = 'answer' | 'hang' | 'cut' | 'lack etcd'
 
 class TestMaster {
   readonly seen: string[] = []
@@ -22,6 +22,7 @@ class TestMaster {
       for await (const chunk of request) body += chunk
       this.seen.push(`${request.method} ${request.url} ${request.headers.authorization} ${body}`)
       if (this.behaviour === 'cut') request.socket.destroy()
+      if (this.behaviour === 'lack etcd') response.writeHead(500).end('{"code":1,"msg":"cannot reach etcd: no leader"}')
       if (this.behaviour !== 'answer') return
       response.writeHead(422, {'content-type': 'application/json'}).end('{"code":201,"msg":"db_exist"}')
     })
@@ -95,6 +96,12 @@ describe('a request for a master', () => {
       expect(master.seen).toHaveLength(1)
     },
   )
+
+  test('is sent to another master once the first has not reached etcd', async () => {
+    const proxy = proxyTo((await started('lack etcd')).config, (await started()).config)
+    expect((await proxy.forward(request('POST'))).status).toBe(500)
+    expect((await proxy.forward(request('POST'))).status).toBe(422)
+  })
 
   test('is sent to the next master after the connect timeout if the first one drops packets', async () => {
     const {master, config} = await started()

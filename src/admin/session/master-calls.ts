@@ -93,13 +93,14 @@ export class MasterCalls {
     throw new CodedError('SERVICE_UNAVAILABLE', detail, {outcome: mayHaveActed ? 'unknown' : 'rejected', hint})
   }
 
-  /** Any reply will do, so the probe asks for a path that does not exist and needs no account. */
+  /** The probe has no account, and any reply will do, except that of a master which says that it does not reach etcd. */
   async #probe(signal: AbortSignal): Promise<void> {
     const probe = {method: 'GET', headers: {}, body: null, tls: this.options.tls, signal, silenceMs: probeMs} as const
     for (const master of this.#inOrder()) {
-      if ((await httpCall(`${master}/probe`, probe).catch(() => null)) === null) continue
+      const reply = await httpCall(`${master}/?probe`, probe).catch(() => null)
+      if (reply === null) continue
       this.#responsive = master
-      return
+      if (Object(envelopeIn(reply)?.data).cut_off !== true) return
     }
   }
 

@@ -58,7 +58,7 @@ export async function masterReport(
     const aheadMs = clockMs === null ? null : clockMs - clock.wallMs()
     const memberErrors = memberErrorsIn((stats ?? (isStoreUp ? await askStats() : null))?.data)
     const report = {cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}
-    return answered({...report, ...certificateIn(data)}, source)
+    return answered({...report, ...certificateIn(data), ...(data.cut_off === true && {isCutOff: true})}, source)
   } catch (thrown) {
     return failed(thrown, source)
   }

@@ -53,6 +53,8 @@ export interface MasterReport {
   readonly cluster: string
   readonly version: string
   readonly certificate?: Expiry
+  /** It does not reach etcd. */
+  readonly isCutOff?: boolean
   readonly members: readonly ReportedMember[]
   /** Alarms and connection failures of etcd's members. Empty if the master does not report them. */
   readonly memberErrors: readonly ReportedMemberErrors[]

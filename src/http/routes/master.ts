@@ -92,7 +92,8 @@ const refusedReports = new Map<ErrorName, number>([
   ['PARAM_ERROR', 400],
 ])
 
-function processRoutes({registration, options}: Master): RouteSpec[] {
+function processRoutes(master: Master): RouteSpec[] {
+  const {registration, options} = master
   const {config, version} = options
   return [
     {
@@ -100,7 +101,12 @@ function processRoutes({registration, options}: Master): RouteSpec[] {
       path: '/',
       auth: 'none',
       errorStatus: 500,
-      handler: () => ({name: config.global.name, version, certificate: options.certificate?.()}),
+      handler: () => ({
+        name: config.global.name,
+        version,
+        certificate: options.certificate?.(),
+        cut_off: master.isCutOff || undefined,
+      }),
     },
     {
       method: 'POST',

@@ -18,7 +18,7 @@ afterEach(() => {
 async function master(answer: RequestListener | 'frozen'): Promise<{url: string; asked: string[]}> {
   const asked: string[] = []
   const server = createServer((request, response) => {
-    if (request.url === '/probe' && answer !== 'frozen') return void response.writeHead(404).end()
+    if (request.url === '/?probe' && answer !== 'frozen') return void response.writeHead(404).end()
     asked.push(`${request.method} ${request.url} ${request.headers.authorization}`)
     request.resume()
     if (answer !== 'frozen') answer(request, response)
@@ -44,7 +44,17 @@ test('a frozen master gets one probe without credentials, and the next master ge
   const masters = calls([unusedPort, frozen.url, healthy.url])
   expect((await masters.call('POST', '/dbs/a')).master).toBe(healthy.url)
   expect((await masters.get('/dbs')).master).toBe(healthy.url)
-  expect(frozen.asked).toEqual(['GET /probe undefined'])
+  expect(frozen.asked).toEqual(['GET /?probe undefined'])
+})
+
+test('a master that does not reach etcd gets requests only if no other one responds', async () => {
+  const cutOff = createServer(respondsWith({code: 0, data: {cut_off: true}}))
+  servers.push(cutOff)
+  await new Promise<void>((resolve) => cutOff.listen(0, '127.0.0.1', resolve))
+  const url = `http://127.0.0.1:${(cutOff.address() as AddressInfo).port}`
+  const healthy = await master(respondsWith({code: 0}))
+  expect((await calls([url, healthy.url]).call('POST', '/dbs/a')).master).toBe(healthy.url)
+  expect((await calls([unusedPort, url]).call('POST', '/dbs/a')).master).toBe(url)
 })
 
 describe('a read request', () => {

@@ -110,8 +110,10 @@ export function storeErrors({store, masters, metadata}: StoreSources): StoreErro
   )
   const isStoreSilent = !store.answered && isNotResponding(store.noAnswer)
   const found = new Map<string, StoreErrors>()
+  // To a master that is cut off, all other members look silent.
+  const hasWitness = masters.some((answer) => answer.answered && !answer.value.isCutOff)
   for (const answer of masters) {
-    if (!answer.answered) continue
+    if (!answer.answered || (hasWitness && answer.value.isCutOff)) continue
     for (const {id, errors, endpoint = '', isSilent = false} of answer.value.memberErrors) {
       // A member that does not answer does not tell its id either.
       const member = id === '0' && endpoint !== '' ? endpoint : id
