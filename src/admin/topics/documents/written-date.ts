@@ -4,24 +4,14 @@
  * `01/02/2024` is 1 February or 2 January; `DateOrder` decides.
  */
 import {parseDate, renderDate} from '../../../entity/date.js'
+import {getOrMake} from '../../../entity/maps.js'
 
 export type DateOrder = 'dmy' | 'mdy'
 
-/** The English names, and those of other languages that begin with the same three letters. They may be abbreviated. */
-const months = [
-  ['january', 'januari', 'janvier', 'janeiro'],
-  ['february', 'februari', 'febrero', 'febbraio'],
-  ['march', 'mars', 'marts', 'marzo', 'março'],
-  ['april', 'aprile'],
-  ['may', 'mayo'],
-  ['june', 'junio', 'junho'],
-  ['july', 'julio', 'julho'],
-  ['august', 'augusti', 'augustus'],
-  ['september', 'septembre', 'septiembre'],
-  ['october', 'octobre', 'octubre'],
-  ['november', 'novembre', 'noviembre', 'novembro'],
-  ['december'],
-]
+const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
+/** Their names of months are read where they begin as the English ones do. */
+const languages = 'en de fr es ca it pt ro nl af sv da nb is pl sk sl hu et lv tr id ms fil sw'.split(' ')
+const namesOfMonths = new Map<number, string>()
 
 const time =
   '(?:[T ,]+(?<hour>\\d{1,2}):(?<minute>\\d{2})(?::(?<second>\\d{2})(?:[.,](?<fraction>\\d{1,9}))?)? ?(?<half>[AaPp]\\.?[Mm]\\.?)?)?(?: ?(?<zone>Z|UTC|GMT|[+-]\\d{2}(?::?\\d{2})?))?'
@@ -79,9 +69,16 @@ function sinceEpoch(digits: string): string {
   return renderDate(BigInt(digits) * (length <= 17 ? 1_000n : 1n))
 }
 
+/** The name may be abbreviated, but "Decks" is no month. */
 function monthNamed(name = ''): string | undefined {
-  const at = months.findIndex((names) => names.some((whole) => whole.startsWith(name.toLowerCase())))
-  return at < 0 ? undefined : String(at + 1)
+  const at = months.indexOf(name.slice(0, 3).toLowerCase())
+  if (at < 0) return undefined
+  const plain = (text: string) => ` ${text.toLowerCase().normalize('NFD').replace(/\p{M}/gu, '')}`
+  // Some languages have another form beside a day.
+  const forms = [{month: 'long'}, {day: 'numeric', month: 'long'}] as const
+  const namesIn = (language: string) => forms.map((form) => new Date(2024, at, 15).toLocaleString(language, form))
+  const names = getOrMake(namesOfMonths, at, () => plain(languages.flatMap(namesIn).join(' ')))
+  return names.includes(plain(name)) ? String(at + 1) : undefined
 }
 
 function dateOf(parts: Parts, month = '', day = ''): string | null {
