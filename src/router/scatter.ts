@@ -306,7 +306,8 @@ export class Scatter {
   /** A leader that is cut off from etcd alone loses its lease, but goes on leading. The record of its failure has its address. */
   #hinted({facts: {leader}}: CodedError, refused: ReadonlySet<NodeId>): Server | undefined {
     if (typeof leader !== 'number' || refused.has(nodeId(leader))) return undefined
-    return this.parts.view.servers.get(nodeId(leader)) ?? this.parts.view.failServers.get(nodeId(leader))?.server
+    const failed = this.parts.view.failServers.get(nodeId(leader))?.server
+    return this.parts.view.servers.get(nodeId(leader)) ?? (failed?.ip ? failed : undefined)
   }
 
   /** The partition's own record names the leader; the copy in the space only names the replicas. */

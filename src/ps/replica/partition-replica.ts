@@ -407,6 +407,12 @@ export class PartitionReplica {
     return this.#maintained()?.indexing.awaitsPause === true
   }
 
+  /** Whether it could serve at once if it became the leader. */
+  get isFitToLead(): boolean {
+    const open = this.#maintained()
+    return open?.replica.hasCaughtUp === true && !this.#freshness.isStalled(open)
+  }
+
   /** Null while background work is impossible: after a stop, or after files were deleted, because the work would need new ones. */
   #maintained(): OpenPartition | null {
     return this.stopped || this.#deletedFile !== null ? null : this.#open

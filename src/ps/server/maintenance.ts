@@ -69,7 +69,7 @@ export class Maintenance {
       byRoot.set(root, exhausted)
       partition.settings.measured(exhausted)
       if (exhausted) partition.resign('disk or memory is full')
-      else if (!partition.stopped) this.#relieveLeader(partition)
+      else if (partition.isFitToLead) this.#relieveLeader(partition)
     }
   }
 

@@ -79,7 +79,8 @@ export class PeerDirectory {
       const isLeased = key.startsWith(this.repository.keys.serverPrefix)
       if (isLeased) this.#leased.add(key)
       const server = isLeased ? decodeRecord<Server>(value) : decodeRecord<FailServer>(value).server
-      if (isLeased || !this.#servers.has(server.name)) this.#servers.set(server.name, server)
+      // A master that never saw the server records its failure without an address.
+      if (isLeased || (server.ip !== '' && !this.#servers.has(server.name))) this.#servers.set(server.name, server)
     } catch (thrown) {
       this.env.log.warn('ps.peer.unreadable', {reason: (thrown as Error).message})
     }
