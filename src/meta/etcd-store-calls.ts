@@ -44,8 +44,8 @@ export interface Endpoint {
   avoidUntilMs: number
   /** Whether it was found to speak no TLS, which the options allow. */
   isPlain: boolean
-  /** Since when calls have found no connection; null if the last one found one. */
-  unconnectedSinceMs: number | null
+  /** The attempt to connect that calls wait for; null if the last call was answered. */
+  connecting: {readonly sinceMs: number; readonly timeoutMs: number} | null
   /** Clients share a connection only if they were made with the same number. */
   attempt: number
 }
@@ -77,7 +77,7 @@ export class EtcdCalls {
     this.#logsIn = options.onlyIfAsked !== true
     this.#endpoints = options.endpoints.map((address) => {
       const place = {address, isPlain: false, attempt: 0}
-      return {...place, client: this.connect(place), avoidUntilMs: 0, unconnectedSinceMs: null}
+      return {...place, client: this.connect(place), avoidUntilMs: 0, connecting: null}
     })
     this.#current = env.random.below(this.#endpoints.length)
   }
@@ -152,12 +152,15 @@ export class EtcdCalls {
     for (const {client} of this.#endpoints) client.close()
   }
 
-  /** gRPC has no connect timeout, and while packets are dropped, the kernel pauses for up to a minute between its attempts. */
+  /**
+   * gRPC has no connect timeout, and while packets are dropped, the kernel pauses for up to a minute between its attempts.
+   * The timeout grows, because gRPC keeps the former socket until the peer answers or the kernel gives up.
+   */
   #connectAgainIfDue(endpoint: Endpoint): void {
     const nowMs = this.env.clock.nowMs()
-    endpoint.unconnectedSinceMs ??= nowMs
-    if (nowMs - endpoint.unconnectedSinceMs < connectTimeoutMs) return
-    endpoint.unconnectedSinceMs = nowMs
+    endpoint.connecting ??= {sinceMs: nowMs, timeoutMs: connectTimeoutMs}
+    if (nowMs - endpoint.connecting.sinceMs < endpoint.connecting.timeoutMs) return
+    endpoint.connecting = {sinceMs: nowMs, timeoutMs: endpoint.connecting.timeoutMs * 1.1}
     endpoint.attempt++
     this.#replace(endpoint, endpoint.client)
   }
@@ -203,7 +206,7 @@ export class EtcdCalls {
         // etcd3 cannot cancel a unary call. After an abort, the call is left to end at its deadline.
         const answer = orAborted(send(client, {deadline}, endpoint.address), late.signal)
         const value = await orAborted(answer, signal).finally(() => timer.cancel())
-        endpoint.unconnectedSinceMs = null
+        endpoint.connecting = null
         return value
       } catch (thrown) {
         if (signal?.aborted) throw cancelled(signal, repeatable ? 'rejected' : 'unknown')

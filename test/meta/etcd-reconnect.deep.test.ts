@@ -4,7 +4,7 @@ import {expect, onTestFinished, test} from 'vitest'
 import {EtcdStore} from '../../src/meta/etcd-store.js'
 import {testEnv} from '../ps/fixtures.js'
 
-test('a connection to etcd that does not come about is given up for a new one', async () => {
+test('another connection to etcd is tried when the first does not come about', async () => {
   // To gRPC, a server that never answers looks like a host that drops packets.
   const sockets: Socket[] = []
   const server = createServer((socket) => sockets.push(socket.on('error', () => {}))).listen(0, '127.0.0.1')
