@@ -21,7 +21,6 @@ import type {BuildVersion} from '../entity/server.js'
 import type {Clock} from '../env/clock.js'
 import type {Disk} from '../env/disk.js'
 import type {Log} from '../env/log.js'
-import type {Expiry} from '../env/net/certificate.js'
 import {nodeRequest} from '../env/net/node-request.js'
 import type {StartedWith} from '../env/process/own-process.js'
 import type {Random} from '../env/random.js'
@@ -98,7 +97,7 @@ export interface MasterOptions {
   readonly startedWith?: StartedWith | null
   readonly version: BuildVersion
   /** Its certificate, for `GET /`; absent if it uses none, or presents it by HTTPS. */
-  readonly certificate?: (() => Expiry) | undefined
+  readonly certificate?: (() => {name: string; expires_at_ms: number}) | undefined
   /** For the requests that routers serve; by default without TLS. */
   readonly askRouter?: AskRouter
   readonly continueRestart?: ContinueRestart | undefined

@@ -109,7 +109,8 @@ export async function startMaster(
 
 /** Without HTTPS, a role still needs its certificate to call partition servers with `mutual`, or for its etcd. */
 function unseenCertificate({config, tls, httpTls}: NodeParts, runsEtcd: boolean) {
-  return httpTls === undefined && (runsEtcd || config.tls?.mutual) ? tls?.expiry : undefined
+  if (tls === undefined || httpTls !== undefined || !(runsEtcd || config.tls?.mutual)) return undefined
+  return () => ({name: tls.expiry().name, expires_at_ms: tls.expiry().expiresAtMs})
 }
 
 export interface Engines {

@@ -20,7 +20,6 @@ import {stringifyJson} from '../entity/json.js'
 import type {UnreachedServer} from '../entity/report.js'
 import type {BuildVersion} from '../entity/server.js'
 import type {Env} from '../env/env.js'
-import type {Expiry} from '../env/net/certificate.js'
 import type {StartedWith} from '../env/process/own-process.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {Keys} from '../meta/keys.js'
@@ -65,7 +64,7 @@ export interface RouterOptions {
   /** Null if unknown. */
   readonly startedWith?: StartedWith | null
   /** Its certificate, for `GET /`; absent if it uses none, or presents it by HTTPS. */
-  readonly certificate?: (() => Expiry) | undefined
+  readonly certificate?: (() => {name: string; expires_at_ms: number}) | undefined
   /** Absent if no request is traced. */
   readonly tracing?: RequestTracing | undefined
 }

@@ -32,7 +32,7 @@ export interface RouterReport {
 
 /** The certificate that a master or router without HTTPS names in its answer to `GET /`. */
 export function certificateIn(data: unknown): {readonly certificate?: Expiry} {
-  const {name, expiresAtMs} = Object(Object(data).certificate)
+  const {name, expires_at_ms: expiresAtMs} = Object(Object(data).certificate)
   return typeof expiresAtMs === 'number' ? {certificate: {name: String(name), expiresAtMs}} : {}
 }
 

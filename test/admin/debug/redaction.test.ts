@@ -155,3 +155,8 @@ test('the names of objects that are gone are replaced in the audit log and in th
 })
 
 const kv = {createRevision: 1, modRevision: 1, version: 1, lease: null}
+
+test('strict redaction hides the subject of a certificate', () => {
+  const certificate = {name: 'O=Shop, CN=db1.shop.example', expiresAtMs: 1}
+  expect(new StrictRedaction().said({certificate})).toEqual({certificate: {name: 'name1', expiresAtMs: 1}})
+})

@@ -172,6 +172,8 @@ export class StrictRedaction implements Redaction {
   #redact(value: unknown, isRecord: boolean, field = ''): unknown {
     if (typeof value === 'string') {
       if (field === 'destination') return '***'
+      // The subject of a certificate names a machine or an organisation.
+      if (field === 'name' && /^\w+=/.test(value)) return this.#placeholderFor(value)
       if (field === 'path' || field === 'subject')
         for (const [name] of value.matchAll(objectName)) this.#placeholderFor(name)
       if (isRecord && (ownFields.has(field) || field === reasonField)) return value
