@@ -248,8 +248,8 @@ export const findingsChinese = {
   'do not stop or restart node {node}: it has the only copy, which can be read until it stops, because its files were deleted[; {others|node|nodes} {others} may have another]':
     '不要停止或重启节点 {node}：唯一的副本在该节点上，其文件已被删除，只有在它停止之前才能读取[；节点 {others} 可能有另一份]',
   'router does not serve': '路由节点不提供服务',
-  'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.':
-    '客户端只能通过路由节点访问文档。路由节点不保存数据：请在其机器上重新启动，或在另一台机器上启动一个并让客户端改用它。不会恢复的路由节点用 `vearchctl router forget` 移除。',
+  'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. A router that does not reach etcd works with outdated metadata. `vearchctl router forget` removes one that will not come back, or the former address of one.':
+    '客户端只能通过路由节点访问文档。路由节点不保存数据：请在其机器上重新启动，或在另一台机器上启动一个并让客户端改用它。连不上 etcd 的路由节点使用的是过时的元数据。`vearchctl router forget` 可移除不会再回来的路由节点，或其以前的地址。',
   'not responding: {detail}; start it again': '无响应：{detail}；请重新启动',
   'router {router} runs, but does not reach etcd, so it does not notice changes of spaces, servers and accounts':
     '路由节点 {router} 在运行，但连不上 etcd，因此无法得知空间、服务器和账户的变更',

@@ -67,7 +67,7 @@ export class MasterProxy {
       const master = `${entry.address}:${entry.api_port}`
       try {
         const answer = await this.send(`http://${master}${request.url}`, this.#call(request))
-        if (answer.status >= 500 && Buffer.from(answer.body).includes(etcdUnreachable)) this.#lastFailed = entry
+        if (answer.status >= 400 && Buffer.from(answer.body).includes(etcdUnreachable)) this.#lastFailed = entry
         return answer
       } catch (thrown) {
         this.#lastFailed = entry

@@ -22,7 +22,7 @@ class TestMaster {
       for await (const chunk of request) body += chunk
       this.seen.push(`${request.method} ${request.url} ${request.headers.authorization} ${body}`)
       if (this.behaviour === 'cut') request.socket.destroy()
-      if (this.behaviour === 'lack etcd') response.writeHead(500).end('{"code":1,"msg":"cannot reach etcd: no leader"}')
+      if (this.behaviour === 'lack etcd') response.writeHead(404).end('{"code":1,"msg":"cannot reach etcd: no leader"}')
       if (this.behaviour !== 'answer') return
       response.writeHead(422, {'content-type': 'application/json'}).end('{"code":201,"msg":"db_exist"}')
     })
@@ -99,7 +99,7 @@ describe('a request for a master', () => {
 
   test('is sent to another master once the first has not reached etcd', async () => {
     const proxy = proxyTo((await started('lack etcd')).config, (await started()).config)
-    expect((await proxy.forward(request('POST'))).status).toBe(500)
+    expect((await proxy.forward(request('POST'))).status).toBe(404)
     expect((await proxy.forward(request('POST'))).status).toBe(422)
   })
 

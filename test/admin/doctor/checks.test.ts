@@ -820,6 +820,19 @@ const rows: readonly Row[] = [
       },
     ],
   ],
+  [
+    'a master that is cut off, to which the other members look silent',
+    'VC125',
+    (cluster) => {
+      const other = {memberErrors: [{id: '88', errors: ['no connection'], endpoint: '10.0.0.7:2370', isSilent: true}]}
+      cluster.masters = [
+        fromMaster('http://10.0.0.9:8817', {...other, isCutOff: true}),
+        fromMaster('http://m2:8817', silentMember),
+      ]
+    },
+    ['master m1'],
+    nothing,
+  ],
   ['an etcd database with much free space inside', 'VC125', store(600_000_000), ['cluster'], nothing],
   [
     'an etcd member without a master record',

@@ -26,7 +26,7 @@ export const vc138 = doctorCheck({
   severity: 'warning',
   title: 'router does not serve',
   explanation:
-    'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. `vearchctl router forget` removes one that will not come back.',
+    'Clients reach documents only through a router. Routers have no data: start the router again on its machine, or start one on another machine and point the clients to it. A router that does not reach etcd works with outdated metadata. `vearchctl router forget` removes one that will not come back, or the former address of one.',
   needs: ['metadata', 'routers'],
   isInHealth: true,
   restsOnAnswers: true,
@@ -61,9 +61,11 @@ export const vc138 = doctorCheck({
 })
 
 function* withoutLease(snapshot: ClusterSnapshot): Iterable<Found> {
-  if (snapshot.metadata.rememberedAtMs !== undefined || isQuotaReached(snapshot)) return
+  const {routers, startedRouters, rememberedAtMs} = snapshot.metadata
+  if (rememberedAtMs !== undefined || isQuotaReached(snapshot)) return
   for (const [router, {answered, source}] of snapshot.routers) {
-    if (!answered || snapshot.metadata.routers.has(router)) continue
+    // In a strict bundle, the records have other names than the answers.
+    if (!answered || routers.has(router) || !startedRouters.has(router)) continue
     const message = say('VC138.cutOff', {router})
     const next = `vearchctl master etcd status  # on ${machineOfRouter(router)}`
     yield {
