@@ -50,11 +50,8 @@ function crashesReader(directory: string): boolean {
   const script = `
     const env = require(process.argv[1]).open({path: process.argv[2], noSubdir: false, readOnly: true, maxDbs: ${databasesMax}})
     for (const name of [...env.getKeys()]) env.openDB(name, {encoding: 'binary', keyEncoding: 'binary'}).getRange().forEach(() => {})`
-  const lmdb = createRequire(import.meta.url).resolve('lmdb')
-  return (
-    spawnSync(process.execPath, ['-e', script, lmdb, directory], {stdio: 'ignore', env: childEnvironment()}).signal ===
-    'SIGBUS'
-  )
+  const words = ['-e', script, createRequire(import.meta.url).resolve('lmdb'), directory]
+  return spawnSync(process.execPath, words, {stdio: 'ignore', env: childEnvironment()}).signal === 'SIGBUS'
 }
 
 async function readHead(file: DiskFile, position: number): Promise<Buffer | null> {
