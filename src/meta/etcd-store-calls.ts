@@ -46,7 +46,7 @@ export interface Endpoint {
   isPlain: boolean
   /** The attempt to connect that calls wait for; null if the last call was answered. */
   connecting: {readonly sinceMs: number; readonly timeoutMs: number} | null
-  /** Clients share a connection only if they were made with the same number. */
+  /** Incremented to make new clients open a new connection. */
   attempt: number
 }
 
@@ -280,6 +280,7 @@ function clientOptions(address: string, tls: EtcdTls | undefined, attempt: numbe
   return {
     hosts: address,
     grpcOptions: {
+      // gRPC ignores this option, but shares a connection only between channels with equal options.
       'vearchctl.attempt': attempt,
       'grpc.max_receive_message_length': -1,
       'grpc.keepalive_time_ms': keepaliveMs,

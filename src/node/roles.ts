@@ -81,7 +81,7 @@ export async function startMaster(
     startedWith,
     version,
     askRouter: asked,
-    certificate: unseenCertificate(parts, !config.global.self_manage_etcd),
+    certificate: certificateToReport(parts, !config.global.self_manage_etcd),
     continueRestart,
   })
   const app = masterApp(master, {tls: httpTls?.listenHttp, sites: allowedSites(config), process: parts.process})
@@ -108,7 +108,7 @@ export async function startMaster(
 }
 
 /** Without HTTPS, a role still needs its certificate to call partition servers with `mutual`, or for its etcd. */
-function unseenCertificate({config, tls, httpTls}: NodeParts, runsEtcd: boolean) {
+function certificateToReport({config, tls, httpTls}: NodeParts, runsEtcd: boolean) {
   if (tls === undefined || httpTls !== undefined || !(runsEtcd || config.tls?.mutual)) return undefined
   return () => ({name: tls.expiry().name, expires_at_ms: tls.expiry().expiresAtMs})
 }
@@ -181,7 +181,7 @@ export async function startRouter(parts: NodeParts, {console, shared}: RouterSta
     ...{config, env, store, keys, rpc: direct, send, version, hostZone},
     startedWith: parts.process?.startedWith ?? null,
     tracing: tracing?.router,
-    certificate: unseenCertificate(parts, false),
+    certificate: certificateToReport(parts, false),
   })
   const app = routerApp(router, {
     console,

@@ -69,7 +69,7 @@ export class Maintenance {
       byRoot.set(root, exhausted)
       partition.settings.measured(exhausted)
       if (exhausted) partition.resign('disk or memory is full')
-      else if (partition.isFitToLead) this.#relieveLeader(partition)
+      else if (partition.isFitToLead) this.#takeOverIfLeaderLacksLease(partition)
     }
   }
 
@@ -77,7 +77,7 @@ export class Maintenance {
    * Asks a leader without a lease for its leadership, because masters do not use such a server. The leader cannot decide
    * this itself: it does not know whether the others reach etcd.
    */
-  #relieveLeader({id: partitionId, leadership: {leader}}: PartitionReplica): void {
+  #takeOverIfLeaderLacksLease({id: partitionId, leadership: {leader}}: PartitionReplica): void {
     const {nodeId, rpc, env, withoutLease} = this.host
     const place = leader === null || leader === nodeId ? null : withoutLease?.(leader)
     if (place == null) return

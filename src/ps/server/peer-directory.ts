@@ -1,7 +1,7 @@
 /**
  * The addresses of the other servers according to the metadata. Raft needs an address synchronously, so a watch keeps
  * this copy up to date. The address of a server that has disappeared is kept, because it is the best guess until the
- * server registers again. That of a server which had disappeared before this one started is in the record of its failure.
+ * server registers again. If it disappeared before this process started, the address comes from its failure record.
  */
 import type {NodeId} from '../../entity/ids.js'
 import type {FailServer, Server} from '../../entity/server.js'

@@ -111,11 +111,11 @@ export function storeErrors({store, masters, metadata}: StoreSources): StoreErro
   const isStoreSilent = !store.answered && isNotResponding(store.noAnswer)
   const found = new Map<string, StoreErrors>()
   // To a master that is cut off, all other members look silent. Its report counts only if no other master sees a fault.
-  const hasWitness = masters.some(
+  const othersSeeFault = masters.some(
     (answer) => answer.answered && !answer.value.isCutOff && answer.value.memberErrors.length > 0,
   )
   for (const answer of masters) {
-    if (!answer.answered || (hasWitness && answer.value.isCutOff)) continue
+    if (!answer.answered || (othersSeeFault && answer.value.isCutOff)) continue
     for (const {id, errors, endpoint = '', isSilent = false} of answer.value.memberErrors) {
       // A member that does not answer does not tell its id either.
       const member = id === '0' && endpoint !== '' ? endpoint : id

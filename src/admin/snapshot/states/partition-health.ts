@@ -86,7 +86,7 @@ export function partitionHealth(observed: ObservedPartition, snapshot: ClusterSn
 
 /**
  * As `contactWith`, for raft: a server that lacks only its lease still votes. If it leads, the other replicas name it to
- * the routers, but the snapshot does not have its report.
+ * the routers. The snapshot does not have its report then, so it counts as `late`, which means unknown.
  */
 export function contactInGroup(node: NodeId, observed: ObservedPartition, snapshot: ClusterSnapshot): Contact {
   const leader = observed.raft?.leader ?? null

@@ -9,7 +9,7 @@ import {getOrMake} from '../../../entity/maps.js'
 export type DateOrder = 'dmy' | 'mdy'
 
 const months = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec']
-/** Their names of months are read where they begin as the English ones do. */
+/** A month may be named in these languages, if its first three letters are those of the English name. */
 const languages = 'en de fr es ca it pt ro nl af sv da nb is pl sk sl hu et lv tr id ms fil sw'.split(' ')
 const namesOfMonths = new Map<number, string>()
 
@@ -74,7 +74,7 @@ function monthNamed(name = ''): string | undefined {
   const at = months.indexOf(name.slice(0, 3).toLowerCase())
   if (at < 0) return undefined
   const plain = (text: string) => ` ${text.toLowerCase().normalize('NFD').replace(/\p{M}/gu, '')}`
-  // Some languages have another form beside a day.
+  // Some languages inflect the month after a day: marzec, 15 marca.
   const forms = [{month: 'long'}, {day: 'numeric', month: 'long'}] as const
   const namesIn = (language: string) => forms.map((form) => new Date(2024, at, 15).toLocaleString(language, form))
   const names = getOrMake(namesOfMonths, at, () => plain(languages.flatMap(namesIn).join(' ')))
