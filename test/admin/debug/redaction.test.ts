@@ -10,7 +10,7 @@ import {type Redaction, StrictRedaction, secretsHidden} from '../../../src/admin
 import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {dbId, nodeId} from '../../../src/entity/ids.js'
 import {systemDisk} from '../../../src/env/disk.js'
-import {ClusterFixture, keys} from '../cluster-fixture.js'
+import {ClusterFixture, keys, routerAnswer} from '../cluster-fixture.js'
 
 let directory: string
 beforeAll(async () => {
@@ -159,4 +159,24 @@ const kv = {createRevision: 1, modRevision: 1, version: 1, lease: null}
 test('strict redaction hides the subject of a certificate', () => {
   const certificate = {name: 'O=Shop, CN=db1.shop.example', expiresAtMs: 1}
   expect(new StrictRedaction().said({certificate})).toEqual({certificate: {name: 'name1', expiresAtMs: 1}})
+})
+
+test.each(['10.0.0.21:9001', 'fd00::21:9001'])('a strict bundle shows the router at %s without a lease', async (at) => {
+  const cluster = new ClusterFixture()
+  cluster.records.set(keys.startedRouter(at), {sinceMs: 1})
+  const observed = cluster.snapshot()
+  cluster.snapshot = () => ({...observed, routers: new Map([...observed.routers, [at, routerAnswer(at)]])})
+  const {text, snapshot} = await bundleOf(cluster, new StrictRedaction())
+  expect(text).not.toMatch(/10\.0\.0|fd00/)
+  expect(codesIn(snapshot)).toContain('warning VC138')
+})
+
+test('strict redaction hides the IPv6 address of a server in an error, where it has no brackets', () => {
+  const cluster = new ClusterFixture()
+  cluster.edit(keys.server(nodeId(1)), {ip: 'fd00::1'})
+  cluster.edit(keys.server(nodeId(2)), {ip: 'fd00::11'})
+  const redaction = new StrictRedaction()
+  for (const kv of cluster.kvs()) redaction.record(keys, kv)
+  expect(redaction.said('call_rpcclient_failed:fd00::11:8081: no connection')).toMatch(/^\w+:host\d+:8081: no/)
+  expect(redaction.said('fd00::11')).not.toBe(`${redaction.said('fd00::1')}1`)
 })

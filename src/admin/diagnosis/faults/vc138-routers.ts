@@ -64,7 +64,7 @@ function* withoutLease(snapshot: ClusterSnapshot): Iterable<Found> {
   const {routers, startedRouters, rememberedAtMs} = snapshot.metadata
   if (rememberedAtMs !== undefined || isQuotaReached(snapshot)) return
   for (const [router, {answered, source}] of snapshot.routers) {
-    // In a strict bundle, the records have other names than the answers.
+    // In a strict bundle of an earlier version, the records have other names than the answers.
     if (!answered || routers.has(router) || !startedRouters.has(router)) continue
     const message = say('VC138.cutOff', {router})
     const next = `vearchctl master etcd status  # on ${machineOfRouter(router)}`

@@ -104,6 +104,8 @@ function withoutTexts(change: string): string {
 export class StrictRedaction implements Redaction {
   readonly #placeholders = new Map<string, string>()
   readonly #usedPlaceholders = new Set<string>()
+  /** Known addresses that `token` would split: those of routers, and IPv6 without brackets. The longest comes first. */
+  #withColons: string[] = []
 
   record(keys: Keys, kv: KeyValue): KeyValue {
     const {key, value, ...rest} = withoutSecrets(keys, kv)
@@ -198,6 +200,7 @@ export class StrictRedaction implements Redaction {
     const placeholder = `${/^[\d.]+$|:/.test(name) ? 'host' : 'name'}${this.#placeholders.size + 1}`
     this.#placeholders.set(name, placeholder)
     this.#usedPlaceholders.add(placeholder)
+    if (name.includes(':')) this.#withColons = [...this.#withColons, name].sort((a, b) => b.length - a.length)
     return placeholder
   }
 
@@ -207,7 +210,8 @@ export class StrictRedaction implements Redaction {
   }
 
   #text(text: string): string {
-    return this.#addresses(text.replace(token, (found) => this.#placeholders.get(found) ?? this.#pieces(found)))
+    const rest = this.#withColons.reduce((all, name) => all.replaceAll(name, this.#placeholderFor(name)), text)
+    return this.#addresses(rest.replace(token, (found) => this.#placeholders.get(found) ?? this.#pieces(found)))
   }
 
   #addresses(text: string): string {
