@@ -314,9 +314,9 @@ export const findingsChinese = {
     '多数副本保存了写入，写入才算确认。这里主副本在线，但保存新数据的副本不足，因此拒绝写入。如果是 raft 端口被阻断，20 秒内会报告 VC156。否则通常是磁盘已满：请在那些服务器上腾出空间，例如使用 `vearchctl partitions quarantine clear`，或把副本移到其他服务器。写入随后会自动恢复。',
   'it refuses writes: the {nodes|replica|replicas} on {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new':
     '它拒绝写入：节点 {nodes} 上的副本没有保存任何新数据',
-  'router without contact to servers': '路由节点与服务器失去联系',
-  'The servers answer commands, but not this router, so its clients get errors or partial answers. Either the router has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with the configuration file of the router, shows which.':
-    '这些服务器能响应命令，但不响应该路由节点，因此其客户端会收到错误或不完整的结果。可能是路由节点的 global.signkey 或 [tls] 与服务器不同，也可能是从它所在的机器无法访问服务器的 rpc_port。在该机器上用路由节点的配置文件运行 `vearchctl node ping` 即可区分。',
+  'router or master without contact to servers': '路由节点或 master 与服务器失去联系',
+  'The servers answer commands, but not this router or master. The clients of such a router get errors or partial answers, and such a master fails to create spaces, move replicas and make backups. Either it has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with its configuration file, shows which.':
+    '这些服务器能响应命令，但不响应该路由节点或 master。这样的路由节点会向客户端返回错误或不完整的结果，这样的 master 无法创建空间、迁移副本或备份。可能是它的 global.signkey 或 [tls] 与服务器不同，也可能是从它所在的机器无法访问服务器的 rpc_port。在该机器上用它的配置文件运行 `vearchctl node ping` 即可区分。',
   'it does not reach {nodes|node|nodes} {nodes}: {detail}': '它无法连接节点 {nodes}：{detail}',
   'server without contact to leaders': '服务器与主副本失去联系',
   'The server answers commands, but it has no contact with the leaders of its partitions, so its replicas get no new documents. Something between the servers blocks the raft ports, for example a firewall. `vearchctl node ping` tries each port from this machine; try them also from the leaders.':

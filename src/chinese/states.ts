@@ -118,6 +118,8 @@ export const statesChinese = {
   'no router serves, so clients cannot reach the documents': '没有可用的路由节点，客户端无法访问文档',
   'router {address} does not reach {nodes|node|nodes} {nodes}: {detail}':
     '路由节点 {address} 无法连接节点 {nodes}：{detail}',
+  'master {address} does not reach {nodes|node|nodes} {nodes}: {detail}':
+    'master {address} 无法连接节点 {nodes}：{detail}',
   'router {router} is not responding: {detail}': '路由节点 {router} 无响应：{detail}',
   'the disk of node {node} is {used} full[, above the limit of {limit} (resource_limit_rate)]':
     '节点 {node} 的磁盘已用 {used}[，超过上限 {limit}（resource_limit_rate）]',

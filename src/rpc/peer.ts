@@ -83,10 +83,14 @@ export class Peer {
     }
   }
 
-  /** Waits for a connection, but no longer than the call itself may take. */
+  /**
+   * Waits for a connection, but no longer than the call itself may take. A ping may be shorter than an attempt to
+   * connect, and then gives the reason why the last one failed.
+   */
   #whileWaiting(link: Promise<Link>, method: string, {timeoutMs, signal}: PsCallOptions): Promise<Link> {
     return new Promise((resolve, reject) => {
-      const timer = this.env.clock.after(timeoutMs, () => reject(timedOut(method, timeoutMs, 'rejected')))
+      const earlier = method === 'ping' ? this.#lastFailure : null
+      const timer = this.env.clock.after(timeoutMs, () => reject(earlier ?? timedOut(method, timeoutMs, 'rejected')))
       const onAbort = (): void => reject(canceled(method, 'rejected', signal?.reason))
       signal?.addEventListener('abort', onAbort, {once: true})
       link.then(resolve, reject).finally(() => {

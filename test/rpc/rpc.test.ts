@@ -360,6 +360,19 @@ describe('a connection', () => {
     await expect(client.call(first, 'flush', flush, {timeoutMs: 5_000})).resolves.toEqual({})
   })
 
+  it('that could not be opened gives its reason to a ping that is shorter than the next attempt', async () => {
+    const server = await serve({ping: async () => ({})} as unknown as RpcHandlers)
+    const proxy = await startTcpProxy(`${host}:${server.port}`)
+    cleanups.push(() => proxy.stop())
+    proxy.holdAll()
+    const through = {host, port: Number(proxy.endpoint.split(':')[1])}
+    const client = clientOf({connectTimeoutMs: 200})
+    const ping = (timeoutMs: number) => client.call(through, 'ping', {}, {timeoutMs})
+    await expect(ping(10)).rejects.toMatchObject({errorName: 'TIMEOUT'})
+    await expect(ping(60_000)).rejects.toThrow('no connection within 200 ms')
+    await expect(ping(10)).rejects.toThrow('no connection within 200 ms')
+  })
+
   it('to a client that does not read does not block other clients', async () => {
     const server = await serve({checkpointBytes: async () => ({bytes: Buffer.alloc(8_000_000)})})
     const proxy = await startTcpProxy(`${host}:${server.port}`)

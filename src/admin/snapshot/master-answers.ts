@@ -1,7 +1,7 @@
 /** Parses the answers of a master's API, of this program or of a real Vearch. Missing fields are tolerated. */
 import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
-import type {PartitionInfo, RaftStatus, ServerStats} from '../../entity/report.js'
+import type {PartitionInfo, RaftStatus, ServerStats, UnreachedServer} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {objectsAmong} from '../session/loose-json.js'
@@ -47,10 +47,11 @@ export async function masterReport(
       return {data: []}
     }
     const askStats = () => get('/members/stats').catch(() => null)
-    const [{data, clockMs = null}, members, stats] = await Promise.all([
+    const [{data, clockMs = null}, members, stats, pinged] = await Promise.all([
       get('/'),
       get('/members').catch(unlessRefused),
       askStats(),
+      get('/servers/unreached').catch(() => null),
     ])
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
@@ -58,7 +59,9 @@ export async function masterReport(
     const aheadMs = clockMs === null ? null : clockMs - clock.wallMs()
     const memberErrors = memberErrorsIn((stats ?? (isStoreUp ? await askStats() : null))?.data)
     const report = {cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}
-    return answered({...report, ...certificateIn(data), ...(data.cut_off === true && {isCutOff: true})}, source)
+    const unreached = objectsAmong(pinged?.data) as unknown as UnreachedServer[]
+    const faults = {...(data.cut_off === true && {isCutOff: true}), ...(unreached.length > 0 && {unreached})}
+    return answered({...report, ...certificateIn(data), ...faults}, source)
   } catch (thrown) {
     return failed(thrown, source)
   }

@@ -55,6 +55,7 @@ export interface MasterReport {
   readonly certificate?: Expiry
   /** It does not reach etcd. */
   readonly isCutOff?: boolean
+  readonly unreached?: readonly UnreachedServer[]
   readonly members: readonly ReportedMember[]
   /** Alarms and connection failures of etcd's members. Empty if the master does not report them. */
   readonly memberErrors: readonly ReportedMemberErrors[]

@@ -18,6 +18,7 @@ import type {RequestAsker} from '../../master/servers/served-requests.js'
 import {clusterHealth} from '../../master/spaces/cluster-health.js'
 import type {DeletedName} from '../../master/spaces/deleted/undeletion.js'
 import {StorageUse} from '../../rpc/storage-use.js'
+import {unreachedServers} from '../../rpc/unreached-servers.js'
 import {KeyUses} from '../access/key-uses.js'
 import {type App, type AppOptions, type AuditedRequest, createApp} from '../app.js'
 import {Authenticator} from '../auth.js'
@@ -267,6 +268,7 @@ function clusterRoutes({dependencies, servers, failServers, members, reconciler}
   const cleanLock: Handler = (_, context) => cleanLocks(dependencies, context)
   return [
     user('GET', '/servers', 404, ({query}, context) => servers.list(read.ids(query.ids), context)),
+    user('GET', '/servers/unreached', 500, () => unreachedServers(dependencies.view, dependencies.ps)),
     user('GET', '/routers', 404, (_, context) => servers.routers(context)),
     user('GET', '/partitions', 404, (_, context) => StreamedData.of(servers.partitions(context))),
     user('GET', '/cluster/stats', 500, (_, context) => servers.stats(context)),

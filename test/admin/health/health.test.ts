@@ -6,7 +6,7 @@ import {messageText} from '../../../src/admin/messages/message.js'
 import {otherSignkey, unanswered} from '../../../src/admin/snapshot/answer.js'
 import {statusCard} from '../../../src/admin/topics/status-card.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
-import {type ClusterFixture, fixture, infoOf, keys, statsOf} from '../cluster-fixture.js'
+import {type ClusterFixture, fixture, fromMaster, infoOf, keys, statsOf} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void
 const noRouter = unanswered('unreachable', 'connect ECONNREFUSED', {
@@ -372,6 +372,17 @@ test('the loss of all metadata is known while no server runs, from what there wa
   expect(lost.reasons.map((reason) => messageText(reason)).join()).toContain('vearchctl meta restore b.jsonl')
   // The deletion of the last space leaves the sequences.
   expect(emptied((cluster) => cluster.records.set(keys.sequence('space'), '1')).word).not.toBe('CRITICAL')
+})
+
+test('a master that does not reach a leader degrades the cluster', () => {
+  const unreached = [{node_id: nodeId(1), error: 'no connection', late: false}]
+  const {word, reasons} = healthOf(
+    fixture((cluster) => {
+      cluster.masters = [fromMaster('http://m1:8817', {unreached})]
+    }),
+  )
+  expect(word).toBe('DEGRADED')
+  expect(reasons.map((reason) => messageText(reason))).toEqual(['master m1:8817 does not reach node 1: no connection'])
 })
 
 test.each([

@@ -2,8 +2,8 @@ import {expect, test} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
 import type {LiveView} from '../../src/meta/live-view.js'
 import {ReplicaChoice} from '../../src/router/replica-choice.js'
-import {unreachedServers} from '../../src/router/unreached-servers.js'
 import {timedOut} from '../../src/rpc/link.js'
+import {unreachedServers} from '../../src/rpc/unreached-servers.js'
 import {testEnv} from '../ps/fixtures.js'
 
 test.each([
