@@ -27,6 +27,7 @@ import {
   infoOf,
   keys,
   nowMs,
+  routerAnswer,
   statsOf,
 } from '../cluster-fixture.js'
 
@@ -1119,6 +1120,16 @@ const rows: readonly Row[] = [
     (cluster) => cluster.certificates.set(2, 29),
     ['node 2'],
     ['one that expires in 31 days', (cluster) => cluster.certificates.set(2, 31)],
+  ],
+  [
+    'the certificate that a router without HTTPS names',
+    'VC152',
+    (cluster) => {
+      const certificate = {name: 'CN=r1', expiresAtMs: nowMs + 86_400_000}
+      cluster.routers.set('10.0.0.8', routerAnswer('10.0.0.8', {certificate}))
+    },
+    ['router 10.0.0.8'],
+    nothing,
   ],
   ['a certificate that has expired', 'VC152', (cluster) => cluster.certificates.set(2, -1), ['node 2'], nothing],
   [
