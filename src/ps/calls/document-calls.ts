@@ -18,6 +18,7 @@ import type {ReadMode} from '../../rpc/ps-messages.js'
 import type {PartitionReplica} from '../replica/partition-replica.js'
 import {type Addressed, assertCurrentFields, leaderFor, replicaFor} from './addressed.js'
 import type {PartitionReads} from './partition-reads.js'
+import type {PartitionWrites} from './partition-writes.js'
 import {withReport} from './search-report.js'
 import {type CallParts, done, type ServedCalls} from './served-calls.js'
 
@@ -48,66 +49,49 @@ export class DocumentCalls {
 
   #writing() {
     const {partitions} = this.parts
-    const write = <T>(
+    const change = (request: Addressed, signal: StopSignal, task: (writes: PartitionWrites) => Promise<void>) =>
+      done(this.#writes.run(() => task(leaderFor(partitions, request).writes), signal))
+    const write = <T extends object>(
       request: Addressed,
       signal: StopSignal,
-      task: (partition: PartitionReplica) => Promise<T>,
-      running: RunningRequest | null = null,
+      running: RunningRequest,
+      task: (writes: PartitionWrites) => Promise<T>,
     ) =>
       this.#writes.run(async () => {
-        running?.workBegins()
+        running.workBegins()
         const partition = leaderFor(partitions, request)
-        if (running !== null) running.mayHaveActed = true
-        return task(partition)
+        running.mayHaveActed = true
+        return Object.assign(await task(partition.writes), {shown: partition.visibleIndex})
       }, signal)
     return {
-      updatePartition: this.calls.serve('updatePartition', (request, signal) =>
-        write(request, signal, (partition) => done(partition.writes.updateSpace(request.space))),
-      ),
-      changeIndexes: this.calls.serve('changeIndexes', (request, signal) =>
-        write(request, signal, (partition) =>
-          done(partition.writes.changeIndexes(request.space, request.add, request.remove)),
-        ),
-      ),
+      ...this.calls.serve({
+        updatePartition: (request, signal) => change(request, signal, (writes) => writes.updateSpace(request.space)),
+        changeIndexes: (request, signal) =>
+          change(request, signal, (writes) => writes.changeIndexes(request.space, request.add, request.remove)),
+      }),
       upsert: this.calls.record('upsert', 'write', async (request, signal, running) => {
         const thread = threadShare(this.parts.env.clock)
         if (thread.hasSmallRequests && isLargeWrite(batchLengthOf(request.documents))) await thread.lastStep()
-        const upsert = async (partition: PartitionReplica) => ({
-          results: await partition.writes.upsert(request.documents, {fieldsVersion: request.fieldsVersion}),
-          shown: partition.visibleIndex,
-        })
-        return write(request, signal, upsert, running)
+        return write(request, signal, running, async (writes) => ({
+          results: await writes.upsert(request.documents, {fieldsVersion: request.fieldsVersion}),
+        }))
       }),
-      upsertKeeping: this.calls.record('upsertKeeping', 'write', (request, signal, running) => {
-        const upsert = async (partition: PartitionReplica) => ({
-          results: await partition.writes.upsertKeeping(request),
-          shown: partition.visibleIndex,
-        })
-        return write(request, signal, upsert, running)
-      }),
-      delete: this.calls.record('delete', 'write', (request, signal, running) => {
-        const remove = async (partition: PartitionReplica) => ({
-          deleted: await partition.writes.delete(request.ids),
-          shown: partition.visibleIndex,
-        })
-        return write(request, signal, remove, running)
-      }),
+      upsertKeeping: this.calls.record('upsertKeeping', 'write', (request, signal, running) =>
+        write(request, signal, running, async (writes) => ({results: await writes.upsertKeeping(request)})),
+      ),
+      delete: this.calls.record('delete', 'write', (request, signal, running) =>
+        write(request, signal, running, async (writes) => ({deleted: await writes.delete(request.ids)})),
+      ),
       updateByFilter: this.calls.record('updateByFilter', 'write', async (request, signal, running) => {
         const thread = threadShare(this.parts.env.clock)
         if (thread.hasSmallRequests) await thread.step()
-        const update = async (partition: PartitionReplica) => ({
-          ...(await partition.writes.updateByFilter(request)),
-          shown: partition.visibleIndex,
-        })
-        return write(request, signal, update, running)
+        return write(request, signal, running, (writes) => writes.updateByFilter(request))
       }),
-      deleteByFilter: this.calls.record('deleteByFilter', 'write', (request, signal, running) => {
-        const remove = async (partition: PartitionReplica) => ({
-          ...(await partition.writes.deleteByFilter(request.filter, request.limit, request.bytesMax)),
-          shown: partition.visibleIndex,
-        })
-        return write(request, signal, remove, running)
-      }),
+      deleteByFilter: this.calls.record('deleteByFilter', 'write', (request, signal, running) =>
+        write(request, signal, running, (writes) =>
+          writes.deleteByFilter(request.filter, request.limit, request.bytesMax),
+        ),
+      ),
     }
   }
 
@@ -142,9 +126,10 @@ export class DocumentCalls {
         return shown
       }, signal)
     return {
-      digestDocuments: this.calls.serve('digestDocuments', (request, signal) =>
-        this.#slowReads.run(() => replicaFor(partitions, request).reads.digest(request.from, request.count), signal),
-      ),
+      ...this.calls.serve({
+        digestDocuments: (request, signal) =>
+          this.#slowReads.run(() => replicaFor(partitions, request).reads.digest(request.from, request.count), signal),
+      }),
       get: this.calls.record('get', 'read', (request, signal, running) =>
         read(request, signal, running, async (reads) => ({
           documents: await reads.get(request.ids, request.projection, request.bytesMax),
@@ -168,13 +153,9 @@ export class DocumentCalls {
       sorted: this.calls.record('sorted', 'read', (request, signal, running) =>
         read(request, signal, running, (reads) => reads.sorted(request), request.limit),
       ),
-      scroll: this.calls.record('scroll', 'read', (request, signal, running) => {
-        const page = async (reads: PartitionReads) => {
-          const {documents, next, to} = await reads.page(request)
-          return {documents, next, to}
-        }
-        return read(request, signal, running, page, request.limit)
-      }),
+      scroll: this.calls.record('scroll', 'read', (request, signal, running) =>
+        read(request, signal, running, (reads) => reads.page(request), request.limit),
+      ),
       search: this.calls.record('search', 'read', (request, signal, running) => {
         const fields = request.vectors.map(({field}) => field)
         const search = (reads: PartitionReads) =>

@@ -215,7 +215,7 @@ export class PartitionReads {
     inRange('limit', limit, 1, hitsMax)
     inRange('to', end, 0, Number.MAX_SAFE_INTEGER)
     inRange('from', from, 0, Number.MAX_SAFE_INTEGER)
-    return {to: end, ...(await this.#read({filter, from, to: end, limit, projection}, new AnswerSize(bytesMax)))}
+    return {...(await this.#read({filter, from, to: end, limit, projection}, new AnswerSize(bytesMax))), to: end}
   }
 
   /** Reads up to the end of the range, the limit, or the first document that does not fit. */

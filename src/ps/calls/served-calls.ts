@@ -12,7 +12,7 @@ import {CodedError, type Outcome, toCodedError} from '../../errors/coded-error.j
 import {type EndedRequest, RequestLog, slowMsDefault} from '../../requests/request-log.js'
 import type {RequestTracing} from '../../requests/role-tracing.js'
 import type {RunningRequest} from '../../requests/running-request.js'
-import type {PsCallContext, PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
+import type {PsCallContext, PsHandlers, PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import type {Partitions} from '../partitions.js'
 import {CallFailures} from './failing-calls.js'
 
@@ -32,6 +32,10 @@ type RecordedMethod =
   | 'scroll'
   | 'search'
   | 'searchText'
+
+type CallTasks<M extends PsMethod> = {
+  readonly [Method in M]: (request: PsRequest<Method>, signal: AbortSignal) => Promise<PsResponse<Method>>
+}
 
 export interface CallParts {
   readonly nodeId: NodeId
@@ -112,11 +116,14 @@ export class ServedCalls {
     }
   }
 
-  serve<M extends PsMethod>(
-    method: M,
-    task: (request: PsRequest<M>, signal: AbortSignal) => Promise<PsResponse<M>>,
-  ): (request: PsRequest<M>, context: PsCallContext) => Promise<PsResponse<M>> {
-    return async (request, {signal}) => this.#run(method, signal, () => task(request, platformSignalOf(signal)))
+  /** Returns the handlers of these methods. */
+  serve<M extends PsMethod>(tasks: CallTasks<M>): Pick<PsHandlers, M> {
+    const handlerOf =
+      (method: M) =>
+      async (request: PsRequest<M>, {signal}: PsCallContext) =>
+        this.#run(method, signal, () => tasks[method](request, platformSignalOf(signal)))
+    const methods = Object.keys(tasks) as M[]
+    return Object.fromEntries(methods.map((method) => [method, handlerOf(method)])) as unknown as Pick<PsHandlers, M>
   }
 
   /** Adds the replica's request rates and its failing calls. */

@@ -55,8 +55,8 @@ export class Services {
 
   #admin() {
     const {partitions, nodeId, config, machine, raft, ip} = this.parts
-    return {
-      ping: this.#calls.serve('ping', async ({withIds}) => ({
+    return this.#calls.serve({
+      ping: async ({withIds}) => ({
         nodeId,
         cluster: config.global.name,
         clockMs: this.parts.env.clock.wallMs(),
@@ -65,17 +65,13 @@ export class Services {
         hasSegments: true as const,
         formats: storedFormats,
         ...(withIds ? {highestIds: partitions.highestIds()} : {}),
-      })),
-      configuration: this.#calls.serve('configuration', async () => ({values: valuesInForce(config)})),
-      createPartition: this.#calls.serve('createPartition', ({partitionId, space}) =>
-        done(partitions.create(partitionId, space)),
-      ),
-      deletePartition: this.#calls.serve('deletePartition', (request) => done(partitions.remove(request))),
-      shelveReplica: this.#calls.serve('shelveReplica', (request) => done(partitions.shelve(request))),
-      onFullDisks: this.#calls.serve('onFullDisks', async () => ({
-        partitionIds: await onFullDisks(this.parts.env.disk, config.global),
-      })),
-      partitionInfo: this.#calls.serve('partitionInfo', async ({partitionIds, detail, withSymptoms}) => {
+      }),
+      configuration: async () => ({values: valuesInForce(config)}),
+      createPartition: ({partitionId, space}) => done(partitions.create(partitionId, space)),
+      deletePartition: (request) => done(partitions.remove(request)),
+      shelveReplica: (request) => done(partitions.shelve(request)),
+      onFullDisks: async () => ({partitionIds: await onFullDisks(this.parts.env.disk, config.global)}),
+      partitionInfo: async ({partitionIds, detail, withSymptoms}) => {
         if (partitionIds.length === 0 && detail) await partitions.maintenance.checkFiles()
         if (partitionIds.length > 0) return {partitions: partitions.info(partitionIds, detail)}
         const infos = partitions.info([], detail)
@@ -87,31 +83,27 @@ export class Services {
           scrubbed: partitions.maintenance.scrubber.faults(),
         }
         return {partitions: infos.map((info) => this.#calls.withCalls(info)), unopened, symptoms}
+      },
+      stats: async () => ({
+        ...(await machine.read(ip)),
+        resource_limit_rate: config.global.resource_limit_rate,
+        partition_infos: partitions.info([], false),
+        requests: this.#calls.requests.rates.read(),
       }),
-      stats: this.#calls.serve('stats', async () => {
-        return {
-          ...(await machine.read(ip)),
-          resource_limit_rate: config.global.resource_limit_rate,
-          partition_infos: partitions.info([], false),
-          requests: this.#calls.requests.rates.read(),
-        }
-      }),
-      requestRecords: this.#calls.serve('requestRecords', async ({which}) => ({
+      requestRecords: async ({which}) => ({
         requests: which === 'slow' ? this.#calls.requests.slow() : this.#calls.requests.running(),
-      })),
-      cancelRequest: this.#calls.serve('cancelRequest', async ({id}) => ({requests: this.#calls.requests.cancel(id)})),
-      requestRates: this.#calls.serve('requestRates', async () => this.#calls.requests.rates.read()),
-      getEngineConfig: this.#calls.serve('getEngineConfig', async (request) => replicaFor(partitions, request).config),
-      setEngineConfig: this.#calls.serve('setEngineConfig', async (request) =>
-        done(replicaFor(partitions, request).settings.configure(request.config)),
-      ),
-      setResourceLimit: this.#calls.serve('setResourceLimit', async ({partitionIds, exhausted}) => {
+      }),
+      cancelRequest: async ({id}) => ({requests: this.#calls.requests.cancel(id)}),
+      requestRates: async () => this.#calls.requests.rates.read(),
+      getEngineConfig: async (request) => replicaFor(partitions, request).config,
+      setEngineConfig: async (request) => done(replicaFor(partitions, request).settings.configure(request.config)),
+      setResourceLimit: async ({partitionIds, exhausted}) => {
         const named = partitions.opened().filter(({id}) => partitionIds.length === 0 || partitionIds.includes(id))
         await Promise.all(named.map((partition) => partition.settings.setExhausted(exhausted ?? false)))
         if (exhausted === null) await partitions.maintenance.measure()
         return {}
-      }),
-    }
+      },
+    })
   }
 
   #process() {
@@ -123,97 +115,72 @@ export class Services {
         `node ${nodeId} runs inside another program, so its process cannot be controlled from here`,
       )
     }
-    return {
-      processFacts: this.#calls.serve('processFacts', async () => own().facts),
-      setLogLevel: this.#calls.serve('setLogLevel', async ({level}) => {
+    return this.#calls.serve({
+      processFacts: async () => own().facts,
+      setLogLevel: async ({level}) => {
         const before = own().facts.logLevel
         own().logLevel = level
         env.log.warn('ps.log.level', {before, now: level})
         return own().facts
-      }),
-      logPart: this.#calls.serve('logPart', ({position, filter}) => own().logPart(position, filter)),
-      profile: this.#calls.serve('profile', ({kind, ms}, signal) =>
-        own().profile(kind, Math.min(ms, profileMsMax), signal),
-      ),
-      stopProcess: this.#calls.serve('stopProcess', async () => {
+      },
+      logPart: ({position, filter}) => own().logPart(position, filter),
+      profile: ({kind, ms}, signal) => own().profile(kind, Math.min(ms, profileMsMax), signal),
+      stopProcess: async () => {
         env.log.info('ps.stop.asked', {nodeId})
         own().askToStop()
         return {}
-      }),
-    }
+      },
+    })
   }
 
   #members() {
     const {partitions} = this.parts
-    return {
-      replicaReport: this.#calls.serve('replicaReport', async (request) => replicaFor(partitions, request).report()),
-      joinPartition: this.#calls.serve('joinPartition', (request) => done(partitions.join(request))),
-      changeMembers: this.#calls.serve('changeMembers', (request) => done(partitions.changeMembers(request))),
-      transferLeadership: this.#calls.serve('transferLeadership', async (request, signal) => ({
+    return this.#calls.serve({
+      replicaReport: async (request) => replicaFor(partitions, request).report(),
+      joinPartition: (request) => done(partitions.join(request)),
+      changeMembers: (request) => done(partitions.changeMembers(request)),
+      transferLeadership: async (request, signal) => ({
         leader: await replicaFor(partitions, request).transferLeadership(request.to, signal),
-      })),
-      followSpace: this.#calls.serve('followSpace', async (request) => ({
-        role: await leaderFor(partitions, request).writes.followSpace(request.space),
-      })),
-      copyDocuments: this.#calls.serve('copyDocuments', (request, signal) =>
-        replicaFor(partitions, request).copyDocuments(request, signal),
-      ),
-      takeDocuments: this.#calls.serve('takeDocuments', (request) =>
-        done(leaderFor(partitions, request).writes.takeDocuments(request)),
-      ),
-      asideReplicas: this.#calls.serve('asideReplicas', async () => ({replicas: await partitions.quarantined()})),
-      quarantine: this.#calls.serve('quarantine', async () => ({data: await partitions.maintenance.quarantinedData()})),
-      clearQuarantine: this.#calls.serve('clearQuarantine', async ({directories}) => ({
-        data: await partitions.maintenance.clearQuarantine(directories),
-      })),
-      beginAnew: this.#calls.serve('beginAnew', async (request) => ({documents: await partitions.beginAnew(request)})),
-      leadAlone: this.#calls.serve('leadAlone', async (request) => ({documents: await partitions.leadAlone(request)})),
-      diskUsage: this.#calls.serve('diskUsage', async () => ({partitions: await partitions.diskUsage()})),
-      retireReplica: this.#calls.serve('retireReplica', async (request) => ({
-        directory: await partitions.retire(request),
-      })),
-    }
+      }),
+      followSpace: async (request) => ({role: await leaderFor(partitions, request).writes.followSpace(request.space)}),
+      copyDocuments: (request, signal) => replicaFor(partitions, request).copyDocuments(request, signal),
+      takeDocuments: (request) => done(leaderFor(partitions, request).writes.takeDocuments(request)),
+      asideReplicas: async () => ({replicas: await partitions.quarantined()}),
+      quarantine: async () => ({data: await partitions.maintenance.quarantinedData()}),
+      clearQuarantine: async ({directories}) => ({data: await partitions.maintenance.clearQuarantine(directories)}),
+      beginAnew: async (request) => ({documents: await partitions.beginAnew(request)}),
+      leadAlone: async (request) => ({documents: await partitions.leadAlone(request)}),
+      diskUsage: async () => ({partitions: await partitions.diskUsage()}),
+      retireReplica: async (request) => ({directory: await partitions.retire(request)}),
+    })
   }
 
   #maintenance() {
     const {partitions} = this.parts
-    return {
-      takeCheckpoint: this.#calls.serve('takeCheckpoint', (request, signal) =>
+    return this.#calls.serve({
+      takeCheckpoint: (request, signal) =>
         done(replicaFor(partitions, request).takeCheckpoint(request.index, request.from, signal)),
-      ),
-      newestCheckpoint: this.#calls.serve('newestCheckpoint', (request) =>
-        replicaFor(partitions, request).checkpoints.newest(request.atLeast),
-      ),
-      completeCheckpoint: this.#calls.serve('completeCheckpoint', (request, signal) =>
-        replicaFor(partitions, request).checkpoints.complete(signal),
-      ),
-      backUpPartition: this.#calls.serve('backUpPartition', (request, signal) =>
+      newestCheckpoint: (request) => replicaFor(partitions, request).checkpoints.newest(request.atLeast),
+      completeCheckpoint: (request, signal) => replicaFor(partitions, request).checkpoints.complete(signal),
+      backUpPartition: (request, signal) =>
         this.#backups.run(
           () => replicaFor(partitions, request).checkpoints.backUp(request, this.#backupRateOf(request), signal),
           signal,
         ),
-      ),
-      shipLog: this.#calls.serve('shipLog', (request, signal) =>
+      shipLog: (request, signal) =>
         this.#shipments.run(() => replicaFor(partitions, request).checkpoints.shipLog(request, signal), signal),
-      ),
-      restorePartition: this.#calls.serve('restorePartition', async (request, signal) => {
+      restorePartition: async (request, signal) => {
         await this.#backups.run(() => partitions.restore(request, signal), signal)
         return {replaysLog: true as const}
-      }),
-      salvagePartition: this.#calls.serve('salvagePartition', ({partitionId, accept, owner}) =>
-        partitions.salvage(partitionId, accept, owner),
-      ),
-      checkpointFiles: this.#calls.serve('checkpointFiles', (request) =>
-        replicaFor(partitions, request).checkpoints.files(request.index, request.suspect),
-      ),
-      checkpointBytes: this.#calls.serve('checkpointBytes', (request) =>
-        replicaFor(partitions, request).checkpoints.piece(request),
-      ),
-      rebuildReplica: this.#calls.serve('rebuildReplica', (request) => done(partitions.rebuild(request))),
-      flush: this.#calls.serve('flush', async (request) => done(replicaFor(partitions, request).flush())),
-      forceMerge: this.#calls.serve('forceMerge', async (request) => this.#buildIndex(request, {})),
-      rebuildIndex: this.#calls.serve('rebuildIndex', async (request) => this.#buildIndex(request, {rebuild: true})),
-    }
+      },
+      salvagePartition: ({partitionId, accept, owner}) => partitions.salvage(partitionId, accept, owner),
+      checkpointFiles: (request) => replicaFor(partitions, request).checkpoints.files(request.index, request.suspect),
+      checkpointBytes: (request) => replicaFor(partitions, request).checkpoints.piece(request),
+      rebuildReplica: (request) => done(partitions.rebuild(request)),
+      flush: async (request) => done(replicaFor(partitions, request).flush()),
+      forceMerge: async (request) => this.#buildIndex(request, {}),
+      rebuildIndex: async (request) => this.#buildIndex(request, {rebuild: true}),
+    })
   }
 
   /** All partitions of a backup share one limit. */
