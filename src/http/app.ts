@@ -163,10 +163,6 @@ export class App {
   }
 }
 
-export function createApp(options: AppOptions): App {
-  return new App(options)
-}
-
 /** Listens and returns the port, which the system chooses if `port` is 0. Throws PORT_TAKEN. */
 export async function listen({server}: App, address: {readonly host: string; readonly port: number}): Promise<number> {
   try {

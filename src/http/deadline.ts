@@ -1,4 +1,3 @@
-import type {StopSignal} from '../entity/stop-signal.js'
 import type {Clock} from '../env/clock.js'
 import {TimedStop} from '../env/tasks/stop.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -20,23 +19,9 @@ export function parseTimeout(text: string | undefined, absentMs = timeoutMsDefau
 }
 
 /** The deadline of a request. Its signals are aborted when the time is up or the client has disconnected. */
-export class Deadline {
-  readonly #stop: TimedStop
-
+export class Deadline extends TimedStop {
   constructor(clock: Pick<Clock, 'nowMs' | 'after'>, timeoutMs: number) {
-    this.#stop = new TimedStop(clock, timeoutMs, requestTimeout)
-  }
-
-  get stop(): StopSignal {
-    return this.#stop
-  }
-
-  get signal(): AbortSignal {
-    return this.#stop.platformSignal
-  }
-
-  remainingMs(): number {
-    return this.#stop.remainingMs()
+    super(clock, timeoutMs, requestTimeout)
   }
 
   /**
@@ -45,20 +30,19 @@ export class Deadline {
    * timeout too.
    */
   within<T>(work: () => Promise<T> | T): Promise<T> {
-    const stop = this.#stop
     return new Promise((resolve, reject) => {
-      stop.throwIfAborted()
-      const giveUp = () => reject(stop.reason)
+      this.throwIfAborted()
+      const giveUp = () => reject(this.reason)
       const succeed = (value: T) => {
-        stop.removeEventListener('abort', giveUp)
+        this.removeEventListener('abort', giveUp)
         resolve(value)
       }
       const fail = (thrown: unknown) => {
-        if (stop.remainingMs() === 0) stop.expire()
-        stop.removeEventListener('abort', giveUp)
-        reject(stop.aborted ? stop.reason : thrown)
+        if (this.remainingMs() === 0) this.expire()
+        this.removeEventListener('abort', giveUp)
+        reject(this.aborted ? this.reason : thrown)
       }
-      stop.addEventListener('abort', giveUp)
+      this.addEventListener('abort', giveUp)
       try {
         const result = work()
         if (result instanceof Promise) result.then(succeed, fail)
@@ -71,23 +55,13 @@ export class Deadline {
 
   /** Throws if the time is up, also if the process was too busy for the timer to fire. */
   check(): void {
-    if (this.#stop.remainingMs() === 0) this.#stop.expire()
-    this.#stop.throwIfAborted()
-  }
-
-  /** Ends the request with an error that its client gets at once. */
-  cancel(fault: HttpFault): void {
-    this.#stop.abort(fault)
+    if (this.remainingMs() === 0) this.expire()
+    this.throwIfAborted()
   }
 
   clientHasGone(): void {
-    this.end()
-    this.#stop.abort(new CodedError('CANCELED', 'the client closed the connection', {outcome: 'unknown'}))
-  }
-
-  /** Must be called when the answer has been sent, so that no timer is left. */
-  end(): void {
-    this.#stop.finish()
+    this.finish()
+    this.abort(new CodedError('CANCELED', 'the client closed the connection', {outcome: 'unknown'}))
   }
 }
 

@@ -20,10 +20,10 @@ export class HttpContext implements RequestContext {
   }
 
   get signal(): AbortSignal {
-    return this.deadline.signal
+    return this.deadline.platformSignal
   }
 
   get stop(): StopSignal {
-    return this.deadline.stop
+    return this.deadline
   }
 }

@@ -1,6 +1,6 @@
 /** The monitoring port of a process: its metrics, and whether it lives and serves. It needs no account. */
 import type {Metrics} from '../metrics/metrics.js'
-import {type App, type AppOptions, createApp} from './app.js'
+import {App, type AppOptions} from './app.js'
 
 export interface Monitored {
   /** False during the start and the stop. */
@@ -11,7 +11,7 @@ export interface Monitored {
 const textType = 'text/plain; charset=utf-8'
 
 export function monitorApp(monitored: Monitored, options: Omit<AppOptions, 'authenticator'>): App {
-  const app = createApp({...options, authenticator: null})
+  const app = new App({...options, authenticator: null})
   app.add('GET', '/metrics', async (exchange) => {
     const {text, contentType} = await monitored.metrics.read(exchange.request.headers.accept ?? '')
     exchange.send(200, contentType, text)

@@ -151,7 +151,7 @@ class RouteCall {
 
       running?.workBegins()
       const {body, pieces, vector} = isLargeBody(rawBody, spec)
-        ? await deadline.within(() => parseLargeBody(rawBody, spec, clock, deadline.stop))
+        ? await deadline.within(() => parseLargeBody(rawBody, spec, clock, deadline))
         : parseBody(rawBody, spec)
       if (isObject(body) && typeof body.name === 'string') this.#name = body.name
       this.#destination = spec.destination?.(body) ?? null
@@ -194,7 +194,7 @@ class RouteCall {
         traceparent: request.headers.traceparent,
         cancel: ({code, message, outcome}) => {
           const fault = new HttpFault(500, code, message, outcome === 'unknown' ? outcome : undefined)
-          deadline.cancel(fault)
+          deadline.abort(fault)
           // The handler cannot end a request before its body is complete or after its answer has begun, and a client may take
           // minutes for either.
           const isSending = spec.recorded === 'read' && response.headersSent
@@ -212,7 +212,7 @@ class RouteCall {
     const {authenticator} = options
     const {headers, socket} = this.exchange.request
     const {authorization} = headers
-    deadline.stop.throwIfAborted()
+    deadline.throwIfAborted()
     if (authenticator === null || spec.auth === 'none') return null
     if (spec.auth === 'internal')
       return deadline.within(() => authenticator.requireSignkey(authorization, socket).then(() => null))
@@ -252,7 +252,7 @@ class RouteCall {
     const {spec, options, isChange} = this.route
     const {request, response, id, url} = this.exchange
     const isAnswered = response.writableFinished
-    if (isAnswered) deadline.end()
+    if (isAnswered) deadline.finish()
     else deadline.clientHasGone()
     if (isChange && spec.auth === 'user') {
       options.onChange?.({

@@ -7,7 +7,7 @@ import {nextTurn, systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
 import {CodedError, paramError} from '../../src/errors/coded-error.js'
-import {type App, type AuditedRequest, closeApp, createApp, listen} from '../../src/http/app.js'
+import {App, type AppOptions, type AuditedRequest, closeApp, listen} from '../../src/http/app.js'
 import {bodyMemory} from '../../src/http/body-memory.js'
 import {statusByCode} from '../../src/http/envelope.js'
 import {RawReply, type RouteSpec, route, StreamedData} from '../../src/http/route.js'
@@ -27,9 +27,9 @@ interface Served {
 
 async function serve(
   routes: readonly (Partial<RouteSpec> & Pick<RouteSpec, 'path' | 'handler'>)[],
-  options: Partial<Parameters<typeof createApp>[0]> = {},
+  options: Partial<AppOptions> = {},
 ): Promise<Served> {
-  const app = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, ...options})
+  const app = new App({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, ...options})
   apps.push(app)
   for (const spec of routes) route(app, {method: 'POST', auth: 'none', errorStatus: statusByCode, ...spec})
   const port = await listen(app, {host: '127.0.0.1', port: 0})
@@ -136,7 +136,7 @@ describe('errors', () => {
 
   test('listening on a port that is in use fails with PORT_TAKEN', async () => {
     const {port} = await serve([])
-    const second = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null})
+    const second = new App({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null})
     apps.push(second)
     await expect(listen(second, {host: '127.0.0.1', port})).rejects.toMatchObject({errorName: 'PORT_TAKEN'})
   })

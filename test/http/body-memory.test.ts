@@ -5,7 +5,7 @@ import {describe, expect, onTestFinished, test} from 'vitest'
 import {systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
-import {closeApp, createApp, listen} from '../../src/http/app.js'
+import {App, closeApp, listen} from '../../src/http/app.js'
 import {BodyMemory, bodyMemory} from '../../src/http/body-memory.js'
 import {route} from '../../src/http/route.js'
 import {until} from '../harness/until.js'
@@ -95,7 +95,7 @@ describe('memory for bodies', () => {
 
 describe('a server', () => {
   async function serve() {
-    const app = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null})
+    const app = new App({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null})
     route(app, {method: 'POST', path: '/x', auth: 'none', errorStatus: 500, list: 'all', handler: ({body}) => body})
     const port = await listen(app, {host: '127.0.0.1', port: 0})
     const socket = createConnection(port, '127.0.0.1')

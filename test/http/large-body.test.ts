@@ -6,7 +6,7 @@ import {limits} from '../../src/entity/limits.js'
 import {systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
-import {type App, closeApp, createApp, listen} from '../../src/http/app.js'
+import {App, type AppOptions, closeApp, listen} from '../../src/http/app.js'
 import {statusByCode} from '../../src/http/envelope.js'
 import {BodyPieces, wholeBytesMax} from '../../src/http/list-cutter.js'
 import {type RouteSpec, route} from '../../src/http/route.js'
@@ -16,11 +16,8 @@ afterEach(async () => {
   await Promise.all(apps.splice(0).map(closeApp))
 })
 
-async function serve(
-  spec: Partial<RouteSpec>,
-  options: Partial<Parameters<typeof createApp>[0]> = {},
-): Promise<number> {
-  const app = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, ...options})
+async function serve(spec: Partial<RouteSpec>, options: Partial<AppOptions> = {}): Promise<number> {
+  const app = new App({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, ...options})
   apps.push(app)
   const handler = () => 'taken'
   route(app, {method: 'POST', path: '/x', auth: 'none', errorStatus: statusByCode, handler, ...spec})

@@ -7,7 +7,7 @@ import {loadConfig} from '../../src/config/load.js'
 import {systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
-import {closeApp, createApp, listen} from '../../src/http/app.js'
+import {App, closeApp, listen} from '../../src/http/app.js'
 import {route} from '../../src/http/route.js'
 import {allowedSites} from '../../src/node/allowed-sites.js'
 
@@ -21,7 +21,7 @@ function serverWith(...edits: readonly (readonly [string, string])[]) {
   const sites = allowedSites(config)
   const open = {auth: 'none', body: 'raw', errorStatus: 500, handler: () => 1} as const
   return async (method: Method, headers: Record<string, string>, path = '/x') => {
-    const app = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, sites})
+    const app = new App({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null, sites})
     for (const method of ['GET', 'POST'] as const) for (const path of ['/x', '/ui']) route(app, {...open, method, path})
     const port = await listen(app, {host: '127.0.0.1', port: 0})
     const sent = request({host: '127.0.0.1', port, method, path, headers: {host: '127.0.0.1:9001', ...headers}}).end()

@@ -75,7 +75,7 @@ export class HttpHandler {
       const fault = faultOf(thrown, spec.errorStatus)
       return {status: fault.status, body: faultBody(requestId, fault)}
     } finally {
-      deadline.end()
+      deadline.finish()
     }
   }
 }

@@ -10,7 +10,7 @@ import {stringifyJson} from '../../src/entity/json.js'
 import {systemClock} from '../../src/env/clock.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
-import {type App, closeApp, createApp, listen} from '../../src/http/app.js'
+import {App, closeApp, listen} from '../../src/http/app.js'
 import {consoleRoutes} from '../../src/http/routes/console.js'
 import {fixture, statsOf} from '../admin/cluster-fixture.js'
 import {clusterOverview} from '../admin/console/whole-overview.js'
@@ -41,7 +41,7 @@ describe.skipIf(!hasBrowser)('a cluster of 10,000 partitions with a dead server'
       cluster.fail(3)
       cluster.stats.set(1, statsOf(1, 1))
     })
-    app = createApp({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null})
+    app = new App({log: silentLog, clock: systemClock, random: systemRandom, authenticator: null})
     const proxy = {forward: () => Promise.reject(new Error('there is no master'))} as never
     consoleRoutes(
       app,

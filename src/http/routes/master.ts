@@ -20,7 +20,7 @@ import type {DeletedName} from '../../master/spaces/deleted/undeletion.js'
 import {StorageUse} from '../../rpc/storage-use.js'
 import {unreachedServers} from '../../rpc/unreached-servers.js'
 import {KeyUses} from '../access/key-uses.js'
-import {type App, type AppOptions, type AuditedRequest, createApp} from '../app.js'
+import {App, type AppOptions, type AuditedRequest} from '../app.js'
 import {Authenticator} from '../auth.js'
 import {bindFault, type ErrorStatus, HttpFault, statusByCode} from '../envelope.js'
 import {type Handler, type RouteRequest, type RouteSpec, route, StreamedData} from '../route.js'
@@ -42,7 +42,7 @@ export function masterApp(master: Master, {tls, sites, process}: RoleAppOptions 
     ? null
     : new Authenticator(master.accounts, master.hasher, config.global, master.options, keyUses)
   const onChange = (change: AuditedRequest) => log.info('master.audit', {...change})
-  const app = createApp({
+  const app = new App({
     log,
     clock,
     random,

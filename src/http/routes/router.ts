@@ -17,7 +17,7 @@ import type {Router} from '../../router/router.js'
 import type {SearchReply} from '../../router/search-service.js'
 import {StorageUse} from '../../rpc/storage-use.js'
 import {KeyUses} from '../access/key-uses.js'
-import {type App, createApp} from '../app.js'
+import {App} from '../app.js'
 import {Authenticator} from '../auth.js'
 import {parseTimeout} from '../deadline.js'
 import {faultOf, HttpFault} from '../envelope.js'
@@ -48,7 +48,7 @@ export function routerApp(router: Router, {console = null, tls, sites, process}:
     : new Authenticator(router.accounts, hasher, config.global, env, keyUses)
   const {requests} = router
   const {rpc_timeout: timeoutMs} = config.router
-  const app = createApp({log, clock, random, authenticator, storage, sites, timeoutMs, requests, tls})
+  const app = new App({log, clock, random, authenticator, storage, sites, timeoutMs, requests, tls})
   for (const spec of routerRoutes(router)) route(app, spec)
   if (process !== undefined) route(app, logRoute(process))
   for (const path of proxiedPaths) {

@@ -10,7 +10,7 @@ import {isObject} from '../../../../entity/json.js'
 import {limits} from '../../../../entity/limits.js'
 import {sentence} from '../../../../entity/sentence.js'
 import {CodedError, paramError, toCodedError} from '../../../../errors/coded-error.js'
-import {closeApp, createApp, listen} from '../../../../http/app.js'
+import {App, closeApp, listen} from '../../../../http/app.js'
 import {paramFault} from '../../../../http/envelope.js'
 import type {Exchange} from '../../../../http/exchange.js'
 import {route} from '../../../../http/route.js'
@@ -46,7 +46,7 @@ export async function serveSearchPage(
   // A missing model or key is reported here, where it can be mended.
   for (const embedder of embedders.values()) await embedder.vectorOf('text')
   const sites = {origins: [], withoutPasswords: {hosts: [], isOnNetwork: false}}
-  const app = createApp({log, clock, random, authenticator: null, sites, timeoutMs: embedTimeoutMs})
+  const app = new App({log, clock, random, authenticator: null, sites, timeoutMs: embedTimeoutMs})
   const names = {db_name: db, space_name: space}
   const own = {path: '/ui/embed', auth: 'none', errorStatus: 400} as const
   route(app, {...own, method: 'GET', body: 'raw', handler: () => ({...names, router})})
