@@ -42,12 +42,14 @@ export interface FileFacts {
   readonly inode: string
 }
 
+type OpenOptions = {readonly create?: boolean; readonly readOnly?: boolean}
+
 export interface Disk {
   /**
    * Opens a file for reading and writing, and creates it if `create` is set. `readOnly` also works without write
    * permission.
    */
-  open(path: string, options?: {readonly create?: boolean; readonly readOnly?: boolean}): Promise<DiskFile>
+  open(path: string, options?: OpenOptions): Promise<DiskFile>
   /** Like `DiskFile.read`, but synchronous. Meant for short reads, which take a twentieth of the time this way. */
   readNow(descriptor: number, target: Uint8Array, position: number): number
   /** Returns the whole file, or null if it does not exist. */
@@ -172,15 +174,29 @@ function nullIfMissing(thrown: unknown): null {
   throw thrown
 }
 
+/** Opens the file for `use`, and closes it afterwards. */
+export async function withFile<T>(
+  disk: Disk,
+  path: string,
+  options: OpenOptions,
+  use: (file: DiskFile) => Promise<T>,
+): Promise<T> {
+  const file = await disk.open(path, options)
+  return use(file).finally(() => file.close())
+}
+
+/** The result is shorter than `count` only at the end of the file. */
+export async function readBytesAt(file: DiskFile, position: number, count: number): Promise<Buffer> {
+  const target = Buffer.allocUnsafeSlow(count)
+  return target.subarray(0, await file.read(target, position))
+}
+
 /** Creates a file with this content and fsyncs it, but not its directory. */
 export async function writeSynced(disk: Disk, path: string, content: Uint8Array): Promise<void> {
-  const file = await disk.open(path, {create: true})
-  try {
+  await withFile(disk, path, {create: true}, async (file) => {
     await file.write(content, 0)
     await file.sync()
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 /** Replaces the file at `path`. After a crash it has either the old or the new content; durable on return. */

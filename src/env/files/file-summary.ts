@@ -2,7 +2,7 @@
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Disk} from '../disk.js'
+import {type Disk, withFile} from '../disk.js'
 
 export interface FileSummary {
   /** Relative to the directory that was listed. */
@@ -25,8 +25,7 @@ export async function fileSummaries(disk: Disk, directory: string): Promise<File
 export type ReadPace = (bytes: number) => void | Promise<void>
 
 export async function fileSummary(disk: Disk, path: string, pace?: ReadPace): Promise<Omit<FileSummary, 'path'>> {
-  const file = await disk.open(path, {readOnly: true})
-  try {
+  return withFile(disk, path, {readOnly: true}, async (file) => {
     const piece = Buffer.allocUnsafe(Math.min(pieceBytes, 1 + (await file.size())))
     let [bytes, crc] = [0, 0]
     for (;;) {
@@ -36,9 +35,7 @@ export async function fileSummary(disk: Disk, path: string, pace?: ReadPace): Pr
       bytes += read
       await pace?.(read)
     }
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 /** Reads the file below `directory`. Errors: DATA_CORRUPT if it is missing, unreadable, or not as the summary says. */

@@ -1,7 +1,7 @@
 import {spawnSync} from 'node:child_process'
 import {createRequire} from 'node:module'
 import {dirname} from 'node:path'
-import type {Disk, DiskFile} from '../../env/disk.js'
+import {type Disk, type DiskFile, withFile} from '../../env/disk.js'
 import {childEnvironment} from '../../env/process/child-environment.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {databasesMax} from './databases.js'
@@ -21,8 +21,7 @@ const version = 2
  */
 export async function checkLmdbFile(disk: Disk, path: string): Promise<void> {
   if (!(await disk.exists(path))) return
-  const file = await disk.open(path)
-  try {
+  await withFile(disk, path, {}, async (file) => {
     const size = await file.size()
     if (size === 0) return
     const first = await readHead(file, 0)
@@ -32,9 +31,7 @@ export async function checkLmdbFile(disk: Disk, path: string): Promise<void> {
     const isShort = [first, second].some((head) => pages < head.readBigUInt64LE(lastPageAt) + 1n)
     // The missing part of a page would be read as zeros, without any error.
     if (isShort && (!Number.isInteger(pages) || crashesReader(dirname(path)))) throw damaged(path, 'it is truncated')
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 function damaged(path: string, reason: string): CodedError {

@@ -10,7 +10,7 @@
 import {dirname, join, normalize, relative} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {PartitionId} from '../../entity/ids.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, readBytesAt, withFile} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {type FileSummary, fileSummary} from '../../env/files/file-summary.js'
 import type {NodePlace} from '../../env/net/introduction.js'
@@ -33,15 +33,11 @@ export async function readPiece(
   directory: string,
   {path, offset, length}: {readonly path: string; readonly offset: number; readonly length: number},
 ): Promise<PsResponse<'checkpointBytes'>> {
-  const file = await disk.open(inside(directory, path), {readOnly: true})
-  try {
-    const bytes = Buffer.allocUnsafe(Math.min(length, pieceBytes))
-    const read = bytes.subarray(0, await file.read(bytes, offset))
+  return withFile(disk, inside(directory, path), {readOnly: true}, async (file) => {
+    const bytes = await readBytesAt(file, offset, Math.min(length, pieceBytes))
     await failpoints.hit('snapshot.piece.read')
-    return {bytes: read, crc: crc32(read)}
-  } finally {
-    await file.close()
-  }
+    return {bytes, crc: crc32(bytes)}
+  })
 }
 
 export interface Fetch {
@@ -159,8 +155,7 @@ async function fetchFile(
   target: string,
 ): Promise<void> {
   const pieceMax = rate === null ? pieceBytes : slowPieceBytes(rate)
-  const file = await disk.open(target, {create: true})
-  try {
+  await withFile(disk, target, {create: true}, async (file) => {
     for (let offset = await file.size(); offset < bytes; ) {
       const request = {partitionId, index, path, offset, length: Math.min(pieceMax, bytes - offset)}
       await rate?.take(request.length, signal)
@@ -177,9 +172,7 @@ async function fetchFile(
       await failpoints.hit('snapshot.piece.after')
       offset += piece.bytes.length
     }
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 function slowPieceBytes({bytesPerSecond}: TokenBucket): number {

@@ -6,7 +6,7 @@
 import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
 import {asText, isObject, jsonOrNull} from '../../entity/json.js'
-import {bytesBelow, type Disk} from '../../env/disk.js'
+import {bytesBelow, type Disk, withFile} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {readSealed} from '../../env/files/sealed-file.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -105,7 +105,6 @@ async function clusterIn(disk: Disk, path: string): Promise<string> {
   return isObject(record) ? asText(record.ClusterName) : ''
 }
 
-async function bytesOf(disk: Disk, path: string): Promise<number> {
-  const file = await disk.open(path, {readOnly: true})
-  return file.size().finally(() => file.close())
+function bytesOf(disk: Disk, path: string): Promise<number> {
+  return withFile(disk, path, {readOnly: true}, (file) => file.size())
 }

@@ -2,7 +2,7 @@
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import type {StoredFormats} from '../../entity/stored-formats.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, readBytesAt, withFile} from '../../env/disk.js'
 import {fileFormat, fileFormatOf, firstFileFormat} from '../../env/files/sealed-file.js'
 import {segmentFormat, segmentFormatOf, segmentHeaderBytes} from '../../raftstore/wal/segment.js'
 import {raftDirectory} from './node-identity.js'
@@ -44,13 +44,7 @@ async function sealedFiles(disk: Disk, partition: string): Promise<readonly stri
 /** Empty if the file does not exist, because a running server removes files. */
 async function startOf(disk: Disk, path: string): Promise<Buffer> {
   if (!(await disk.exists(path))) return Buffer.alloc(0)
-  const file = await disk.open(path, {readOnly: true})
-  try {
-    const start = Buffer.alloc(segmentHeaderBytes)
-    return start.subarray(0, await file.read(start, 0))
-  } finally {
-    await file.close()
-  }
+  return withFile(disk, path, {readOnly: true}, (file) => readBytesAt(file, 0, segmentHeaderBytes))
 }
 
 function rangeOf(found: readonly number[]): {from: number; to: number} | null {

@@ -5,7 +5,7 @@
  * that a crash interrupted are cut off. Any other difference from what was synced is damage, and stops the start with
  * DATA_CORRUPT.
  */
-import {type Disk, type DiskFile, isDiskFull, writeFileAtomic} from '../../env/disk.js'
+import {type Disk, isDiskFull, readBytesAt, writeFileAtomic} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {Failpoints} from '../../env/failpoints.js'
 import {decodeFooter, decodeTrailer, footerIn, trailerBytes} from './footer.js'
@@ -112,7 +112,7 @@ class Recovery {
     this.#state.segments.set(segment.sequence, segment)
     const size = await segment.file.size()
     if (!isLast && (await this.#fromFooter(segment, size))) return
-    const bytes = await readRange(segment.file, 0, size)
+    const bytes = await readBytesAt(segment.file, 0, size)
     const scan = scanRecords(bytes, segmentHeaderBytes, segment.salt)
     if (scan.records[0]?.kind !== RecordKind.opening)
       throw corrupt(path, segmentHeaderBytes, 'the first record is missing')
@@ -130,7 +130,7 @@ class Recovery {
     const file = await this.disk.open(path)
     let salt: ReturnType<typeof decodeHeader> = null
     try {
-      salt = decodeHeader(await readRange(file, 0, segmentHeaderBytes), sequence, path)
+      salt = decodeHeader(await readBytesAt(file, 0, segmentHeaderBytes), sequence, path)
     } finally {
       if (salt === null) await file.close()
     }
@@ -174,9 +174,9 @@ class Recovery {
   async #fromFooter(segment: Segment, size: number): Promise<boolean> {
     const {file, salt} = segment
     if (size < segmentHeaderBytes + recordHeaderBytes + trailerBytes) return false
-    const footerOffset = decodeTrailer(await readRange(file, size - trailerBytes, trailerBytes), salt)
+    const footerOffset = decodeTrailer(await readBytesAt(file, size - trailerBytes, trailerBytes), salt)
     if (footerOffset === null || footerOffset > size - trailerBytes) return false
-    const footer = footerIn(await readRange(file, footerOffset, size - trailerBytes - footerOffset), salt)
+    const footer = footerIn(await readBytesAt(file, footerOffset, size - trailerBytes - footerOffset), salt)
     const opening = await readOpening(segment)
     if (footer === null || opening === null) return false
     this.#state.apply(opening, opening.offset, segment)
@@ -187,15 +187,9 @@ class Recovery {
 
 /** Returns null if the opening record is incomplete. */
 async function readOpening({file, salt}: Segment): Promise<FoundRecord | null> {
-  const header = await readRange(file, segmentHeaderBytes, recordHeaderBytes)
+  const header = await readBytesAt(file, segmentHeaderBytes, recordHeaderBytes)
   if (header.length < recordHeaderBytes) return null
   const bytes = Math.min(recordHeaderBytes + header.readUInt32LE(4), await file.size())
-  const record = walRecordAt(await readRange(file, segmentHeaderBytes, bytes), 0, salt)
+  const record = walRecordAt(await readBytesAt(file, segmentHeaderBytes, bytes), 0, salt)
   return record?.kind === RecordKind.opening ? record : null
-}
-
-/** The result is shorter than `bytes` only at the end of the file. */
-async function readRange(file: DiskFile, from: number, bytes: number): Promise<Buffer> {
-  const target = Buffer.allocUnsafeSlow(bytes)
-  return target.subarray(0, await file.read(target, from))
 }

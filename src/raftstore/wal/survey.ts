@@ -10,7 +10,7 @@
  *
  * A group that cannot be cleared counts as affected.
  */
-import type {Disk} from '../../env/disk.js'
+import {type Disk, readBytesAt} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {LogEntry} from '../log.js'
@@ -195,8 +195,7 @@ export class Survey {
     const isNext = sequence === this.#lastSequence + 1
     this.#lastSequence = sequence
     const file = await this.disk.open(path, {readOnly: true})
-    const buffer = Buffer.allocUnsafeSlow(await file.size())
-    const bytes = buffer.subarray(0, await file.read(buffer, 0))
+    const bytes = await readBytesAt(file, 0, await file.size())
     const salt = saltOf(bytes, sequence, path)
     const opening = salt === null ? null : recordAt(bytes, segmentHeaderBytes, salt)
     const unscanned = this.#unscannedBytes

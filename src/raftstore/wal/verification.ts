@@ -3,7 +3,7 @@
  * through their footers. It changes nothing, not even what a start would cut off, and continues with the next segment
  * after damage.
  */
-import type {Disk} from '../../env/disk.js'
+import {type Disk, readBytesAt, withFile} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {decodeFooter, decodeTrailer, trailerBytes} from './footer.js'
 import {LogState} from './log-state.js'
@@ -55,10 +55,8 @@ interface SegmentFile {
 
 async function verifySegment(disk: Disk, {directory, name, isLast, state}: SegmentFile): Promise<VerifiedSegment> {
   const path = `${directory}/${name}`
-  const file = await disk.open(path, {readOnly: true})
-  try {
-    const buffer = Buffer.allocUnsafeSlow(await file.size())
-    const bytes = buffer.subarray(0, await file.read(buffer, 0))
+  return withFile(disk, path, {readOnly: true}, async (file) => {
+    const bytes = await readBytesAt(file, 0, await file.size())
     const sequence = Number.parseInt(name, 10)
     const salt = decodeHeader(bytes, sequence, path)
     const scan = scanRecords(bytes, segmentHeaderBytes, salt ?? 0)
@@ -87,9 +85,7 @@ async function verifySegment(disk: Disk, {directory, name, isLast, state}: Segme
       state: isTorn ? 'torn' : 'sound',
       fault: isTorn ? `incomplete write at offset ${scan.end}` : null,
     }
-  } finally {
-    await file.close()
-  }
+  })
 }
 
 /** Compares the footer with the records, because a start relies on the footer alone. */
