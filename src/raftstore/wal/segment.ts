@@ -195,10 +195,9 @@ export function segmentFormatOf(header: Buffer): number | null {
 
 /** Returns the salt, or null if these bytes are not the complete header of segment `sequence`. */
 export function decodeHeader(header: Buffer, sequence: number, path: string): number | null {
-  if (header.length < segmentHeaderBytes || !header.subarray(0, 4).equals(magic)) return null
-  if (crc32(header.subarray(0, 20)) !== header.readUInt32LE(20)) return null
-  if (header.readDoubleLE(8) !== sequence) return null
-  if (header.readUInt32LE(4) !== segmentFormat) throw tooNew(path, header.readUInt32LE(4), segmentFormat)
+  const format = segmentFormatOf(header)
+  if (format === null || header.readDoubleLE(8) !== sequence) return null
+  if (format !== segmentFormat) throw tooNew(path, format, segmentFormat)
   return header.readUInt32LE(16)
 }
 

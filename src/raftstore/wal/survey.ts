@@ -245,7 +245,7 @@ export class Survey {
       const header = headerAt(bytes, end, salt)
       if (header !== null && isFollowed(bytes, header, salt)) {
         if (header.kind === RecordKind.footer) return
-        this.#applyHeader(header)
+        this.#applyHeader(header, segment)
         end = header.end
         batch = header.lastOfBatch ? header.batch : header.batch - 1
         continue
@@ -278,29 +278,24 @@ export class Survey {
   }
 
   /** Applies what is left of a record whose header is sound. */
-  #applyHeader({kind, group: id, index, term}: RecordHeader): void {
-    const group = () => this.state.group(id)
+  #applyHeader(header: RecordHeader, segment: Segment): void {
+    const {kind, group: id, index, term} = header
     switch (kind) {
       case RecordKind.entry:
         this.#seen(id, term, 'end')
         this.#fillUp(id, index)
-        group().append(index, {segment: noSegment, offset: 0, bytes: 0, term})
+        this.state.group(id).append(index, {segment: noSegment, offset: 0, bytes: 0, term})
         break
       case RecordKind.hardState:
         // The vote is lost, but it was cast in this term. In the next one the node has not voted yet.
         this.#seen(id, term, 'vote')
-        group().hardState = {term: term + 1, vote: 0, commit: index}
+        this.state.group(id).hardState = {term: term + 1, vote: 0, commit: index}
         break
       case RecordKind.truncateSuffix:
-        group().truncateSuffix(index)
-        break
       case RecordKind.truncatePrefix:
-        group().truncatePrefix(index, term)
-        break
       case RecordKind.dropGroup:
-        this.state.groups.get(id)?.drop()
-        this.state.groups.delete(id)
-        this.#doubts.delete(id)
+        // These have no payload.
+        this.#apply({...header, payload: nothing}, segment)
         break
       default:
         // The opening repeats what the segments before have led to, and the footer what the records say.

@@ -22,6 +22,7 @@
  * recovery (restart); wal-group, reader; this file; survey, open-shared-log (a damaged log).
  */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
+import {getOrMake} from '../../entity/maps.js'
 import {nextTurn, type Timer} from '../../env/clock.js'
 import {type Disk, isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
@@ -126,14 +127,8 @@ export class WriteAheadLog implements SharedLog {
   }
 
   group(id: PartitionId): WalGroup {
-    const known = this.#handles.get(id)
-    if (known !== undefined) return known
-    const group = new WalGroup(id, {
-      state: () => this.#state,
-      write: (records) => this.#enqueue(records),
-    })
-    this.#handles.set(id, group)
-    return group
+    const access = {state: () => this.#state, write: (records: readonly WalRecord[]) => this.#enqueue(records)}
+    return getOrMake(this.#handles, id, () => new WalGroup(id, access))
   }
 
   groups(): readonly PartitionId[] {
