@@ -70,6 +70,10 @@ export function stringifyJson(value: unknown): string {
   }
 }
 
+export function encodeJson(value: unknown): Uint8Array {
+  return new TextEncoder().encode(stringifyJson(value))
+}
+
 /** Converts unchecked input to text. `String` would turn `['a']` into `a`, and throws for an object with a key `toString`. */
 export function asText(value: unknown): string {
   return typeof value === 'object' ? stringifyJson(value) : String(value)

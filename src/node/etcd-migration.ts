@@ -18,6 +18,7 @@ import {EmbeddedStore} from '../meta/embedded/embedded-store.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import {EtcdMaintenance} from '../meta/etcd-store-maintenance.js'
 import type {KeyValue, MetaStore, Operation} from '../meta/store.js'
+import {probePort} from '../ps/server/ports.js'
 import type {Environment} from './etcd-binary.js'
 import {etcdSpecFor} from './etcd-spec.js'
 import {EtcdSupervisor} from './etcd-supervisor.js'
@@ -85,7 +86,7 @@ async function copyInto(
       dataDir: directory,
       pidFile: `${directory}.pid`,
       restartMarker: `${directory}.ready`,
-      clientPort: await freePort(env, spec.bindHost),
+      clientPort: await probePort(env.network, spec.bindHost, 0),
       // The configuration may already name the masters that will join later.
       initialCluster: spec.initialCluster.filter(({name}) => name === master.name),
       clusterState: 'new',
@@ -173,12 +174,4 @@ async function replace({disk, clock}: Env, {source, copy, dataDir}: Places): Pro
   await disk.rename(source, before)
   await disk.syncDirectory(dirname(source))
   return before
-}
-
-export async function freePort({network}: Env, host: string): Promise<number> {
-  const probe = await network.listen({host, port: 0}, {connectionsMax: 0, onTrouble: () => {}}, (stream) =>
-    stream.destroy(),
-  )
-  await probe.close()
-  return probe.port
 }

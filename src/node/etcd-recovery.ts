@@ -5,8 +5,9 @@ import type {Env} from '../env/env.js'
 import {addressIn, portState} from '../env/net/port-state.js'
 import {CodedError, refused} from '../errors/coded-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
+import {probePort} from '../ps/server/ports.js'
 import {etcdAccess} from './etcd-address.js'
-import {freePort, type MigratedMetadata, type MigrationRequest} from './etcd-migration.js'
+import type {MigratedMetadata, MigrationRequest} from './etcd-migration.js'
 import {EtcdSupervisor} from './etcd-supervisor.js'
 import {memberSpec} from './managed-etcd.js'
 
@@ -33,7 +34,7 @@ export async function recoverEtcd(env: Env, request: MigrationRequest): Promise<
   await env.disk.makeDirectory(before)
   await env.disk.copyTree(member, join(before, 'member'))
   // No node asks at this port, so nothing is written before the master has started.
-  const clientPort = await freePort(env, spec.bindHost)
+  const clientPort = await probePort(env.network, spec.bindHost, 0)
   const initialCluster = spec.initialCluster.filter(({name}) => name === master.name)
   const access = await etcdAccess(env.disk, config)
   const alone = {...spec, clientPort, initialCluster, extraArguments: ['--force-new-cluster']}

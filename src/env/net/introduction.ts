@@ -7,7 +7,7 @@
  */
 import type {Buffer} from 'node:buffer'
 import {type NodeId, nodeId} from '../../entity/ids.js'
-import {isObject, jsonOrNull, stringifyJson} from '../../entity/json.js'
+import {encodeJson, isObject, jsonOrNull} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Address} from './network.js'
@@ -24,7 +24,7 @@ export interface NodePlace extends Address {
 }
 
 export function encodeIntroduction({cluster, node}: Introduction): Uint8Array {
-  return new TextEncoder().encode(stringifyJson({cluster, node}))
+  return encodeJson({cluster, node})
 }
 
 /** Throws AUTHENTICATION_FAILED if the payload is not an introduction. */

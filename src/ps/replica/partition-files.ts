@@ -14,14 +14,14 @@
 
 import {join} from 'node:path'
 import {type PartitionId, partitionId} from '../../entity/ids.js'
-import {isObject, jsonOrNull} from '../../entity/json.js'
+import {encodeJson, isObject, jsonOrNull} from '../../entity/json.js'
 import type {QuarantinedReplica} from '../../entity/report.js'
 import type {Space, SpaceConfig} from '../../entity/space.js'
 import type {Disk} from '../../env/disk.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {tolerating} from '../../errors/coded-error.js'
 import type {JoinPoint} from '../../raft/join-point.js'
-import {encodeJson, writeJson} from './json-file.js'
+import {writeJson} from './json-file.js'
 
 export interface PartitionSettings {
   readonly config: SpaceConfig

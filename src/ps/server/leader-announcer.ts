@@ -52,7 +52,11 @@ export class LeaderAnnouncer {
   start(): void {
     this.#unsubscribe = this.partitions.onLeadership((partition) => this.#announce(partition))
     for (const partition of this.partitions.opened()) this.#announce(partition)
-    this.#loops = Promise.all([this.#send(), this.#observe(), this.#reconcile()])
+    this.#loops = Promise.all([
+      this.#send(),
+      this.#repeat(pollMs, () => this.#announceChanges()),
+      this.#repeat(reconcileMs, () => this.#compareAll()),
+    ])
   }
 
   async stop(): Promise<void> {
@@ -120,11 +124,11 @@ export class LeaderAnnouncer {
     }
   }
 
-  async #observe(): Promise<void> {
+  async #repeat(everyMs: number, task: () => Promise<void> | void): Promise<void> {
     const {signal} = this.#stop
     while (!signal.aborted) {
-      await this.env.clock.sleep(pollMs, signal).catch(() => {})
-      this.#announceChanges()
+      await this.env.clock.sleep(everyMs, signal).catch(() => {})
+      await task()
     }
   }
 
@@ -133,14 +137,6 @@ export class LeaderAnnouncer {
     for (const partition of this.partitions.opened()) {
       const record = ownRecord(partition)
       if (record !== null && this.#announced.get(partition.id) !== stringifyJson(record)) this.#announce(partition)
-    }
-  }
-
-  async #reconcile(): Promise<void> {
-    const {signal} = this.#stop
-    while (!signal.aborted) {
-      await this.env.clock.sleep(reconcileMs, signal).catch(() => {})
-      await this.#compareAll()
     }
   }
 

@@ -20,14 +20,18 @@ export async function assertPortsFree(network: Network, host: string, ports: rea
 }
 
 /** Other reasons why a port cannot be bound are reported when the server binds it. */
-async function isFree(network: Network, host: string, port: number): Promise<boolean> {
-  try {
-    const listening = await network.listen({host, port}, {connectionsMax: 0, onTrouble: () => {}}, (stream) =>
-      stream.destroy(),
-    )
-    await listening.close()
-    return true
-  } catch (thrown) {
-    return !(thrown instanceof CodedError && thrown.errorName === 'PORT_TAKEN')
-  }
+function isFree(network: Network, host: string, port: number): Promise<boolean> {
+  return probePort(network, host, port).then(
+    () => true,
+    (thrown) => !(thrown instanceof CodedError && thrown.errorName === 'PORT_TAKEN'),
+  )
+}
+
+/** Binds the port and releases it at once. Returns its number, which the system chooses if `port` is 0. */
+export async function probePort(network: Network, host: string, port: number): Promise<number> {
+  const probe = await network.listen({host, port}, {connectionsMax: 0, onTrouble: () => {}}, (stream) =>
+    stream.destroy(),
+  )
+  await probe.close()
+  return probe.port
 }

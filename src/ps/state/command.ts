@@ -8,7 +8,7 @@
  */
 import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
-import {parseJson, stringifyJson} from '../../entity/json.js'
+import {encodeJson, parseJson} from '../../entity/json.js'
 import {fieldsVersionMax, type Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {CopyPosition} from '../repartition/transfer-account.js'
@@ -60,17 +60,17 @@ export function encodeCommand(command: Command): Uint8Array {
     case 'upsert':
       return framed(tags.upsert, command.documents, command)
     case 'delete':
-      return framed(tags.delete, json(command.ids))
+      return framed(tags.delete, encodeJson(command.ids))
     case 'updateSpace':
-      return framed(tags.updateSpace, json(command.space))
+      return framed(tags.updateSpace, encodeJson(command.space))
     case 'changeIndexes':
-      return framed(tags.changeIndexes, json({space: command.space, add: command.add, remove: command.remove}))
+      return framed(tags.changeIndexes, encodeJson({space: command.space, add: command.add, remove: command.remove}))
     case 'take': {
       const {kind: _, fieldsVersion, ...take} = command
       return framed(tags.take, encodeTake(take), {fieldsVersion})
     }
     case 'copied':
-      return framed(tags.copied, json({id: command.id, position: command.position}))
+      return framed(tags.copied, encodeJson({id: command.id, position: command.position}))
   }
 }
 
@@ -109,7 +109,7 @@ type Take = Omit<Extract<Command, {kind: 'take'}>, 'kind'>
 
 /** u32 bytes of the documents, then the documents, which stay aligned, then the rest as JSON. */
 function encodeTake({documents, ...others}: Take): Uint8Array {
-  const rest = json(others)
+  const rest = encodeJson(others)
   const body = new Uint8Array(headerBytes + documents.length + rest.length)
   new DataView(body.buffer).setUint32(0, documents.length, true)
   body.set(documents, headerBytes)
@@ -135,10 +135,6 @@ function framed(tag: number, body: Uint8Array, {fieldsVersion = 0, isUpdate}: Wr
   payload.set([version, tag, marks & 0xff, marks >> 8])
   payload.set(body, headerBytes)
   return payload
-}
-
-function json(value: unknown): Uint8Array {
-  return new TextEncoder().encode(stringifyJson(value))
 }
 
 function parsed<T>(body: Uint8Array): T {

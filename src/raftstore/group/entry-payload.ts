@@ -3,7 +3,7 @@
  * logged unchanged and never begins with a zero byte; an empty payload is the first entry of a leader; a zero byte
  * begins a membership entry.
  */
-import {parseJson, stringifyJson} from '../../entity/json.js'
+import {encodeJson, parseJson} from '../../entity/json.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {Entry} from '../../raft/entry.js'
@@ -20,7 +20,7 @@ export function encodeEntry(entry: Entry): LogEntry {
     case 'command':
       return {index, term, payload: entry.payload}
     case 'membership': {
-      const text = new TextEncoder().encode(stringifyJson(encodeMembership(entry.membership)))
+      const text = encodeJson(encodeMembership(entry.membership))
       return {index, term, payload: Uint8Array.of(membershipMark, ...text)}
     }
   }
