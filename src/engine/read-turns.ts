@@ -3,6 +3,8 @@
  * of them comes before those who have had many. So a small request waits for the reads that run, and not for the
  * thousands that a large one still has to make.
  */
+
+import type {PoolLimits} from '../env/tasks/pool.js'
 import type {ThreadShare} from '../env/tasks/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 
@@ -18,11 +20,6 @@ export interface Caller {
 export interface EngineReader {
   readonly caller: Caller | null
   turns: number
-}
-
-export interface TurnLimits {
-  readonly running: number
-  readonly waiting: number
 }
 
 /** A request that has had this many turns is a large one. */
@@ -42,7 +39,7 @@ export class ReadTurns {
   readonly #small: Waiting[] = []
   readonly #large: Waiting[] = []
 
-  constructor(private readonly limits: TurnLimits) {}
+  constructor(private readonly limits: PoolLimits) {}
 
   /** Errors, both before `read` began: SERVICE_UNAVAILABLE if too many reads wait; CANCELED if the caller has gone. */
   async run<T>(reader: EngineReader, read: () => Promise<T>): Promise<T> {

@@ -4,6 +4,8 @@
  *
  * Except for the reports of the members, this is not part of `MetaStore`, because no role may depend on it.
  */
+
+import type {IMember} from 'etcd3'
 import {getOrMake} from '../entity/maps.js'
 import {toCodedError} from '../errors/coded-error.js'
 import {etcdQuota} from './etcd-quota.js'
@@ -228,14 +230,6 @@ export class EtcdMaintenance {
   }
 }
 
-interface WireMember {
-  readonly ID: string
-  readonly name: string
-  readonly peerURLs: string[]
-  readonly clientURLs: string[]
-  readonly isLearner: boolean
-}
-
-function memberOf({ID, name, peerURLs, clientURLs, isLearner}: WireMember): EtcdMember {
+function memberOf({ID, name, peerURLs, clientURLs, isLearner}: IMember): EtcdMember {
   return {id: String(ID), name, peerUrls: peerURLs, clientUrls: clientURLs, isLearner}
 }

@@ -1,15 +1,11 @@
-import type {Sentence} from '../entity/sentence.js'
 import type {Clock} from '../env/clock.js'
 import type {Log} from '../env/log.js'
+import type {StartStep} from '../ps/partition-server.js'
 
 /** One step of a node's start, which is reported when it is complete. */
-export interface NodeStep {
+export interface NodeStep extends Omit<StartStep, 'name'> {
   readonly role: string
   readonly step: string
-  readonly ms: number
-  readonly detail: string
-  /** What the operator may have to do, although the start goes on. */
-  readonly warning?: Sentence
 }
 
 interface Part {

@@ -32,10 +32,8 @@ const windowBytes = 4 * 1024 * 1024
 /** The statuses of a member that is in trouble. All others are etcd's answer, and so are some with status 2. */
 const transientStatuses = [1, 2, 4, 8, 10, 13, 14]
 
-interface Page {
-  readonly kvs: readonly KeyValue[]
+interface Page extends Snapshot {
   readonly more: boolean
-  readonly revision: number
   /** The first possible key after the last one of the page. */
   readonly next: Buffer
 }

@@ -9,7 +9,7 @@ import {rangeParts} from '../../entity/partition-rule.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
 
-interface CopyShare {
+export interface CopyShare {
   readonly documents: readonly Document[]
   /** The ids of documents that the target partition must delete. */
   readonly gone: readonly string[]

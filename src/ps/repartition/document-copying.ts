@@ -18,7 +18,7 @@ import type {PsCaller, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import {declinedIfDamaged} from '../calls/read-errors.js'
 import {encodeCommand} from '../state/command.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
-import {copyShares} from './copy-shares.js'
+import {type CopyShare, copyShares} from './copy-shares.js'
 import type {CopyPosition} from './transfer-account.js'
 
 /** Limit on the documents of one read, which blocks writes. */
@@ -39,13 +39,10 @@ export interface CopyingParts {
   readonly propose: (command: Uint8Array) => Promise<unknown>
 }
 
-interface Part {
+interface Part extends CopyShare {
   /** The applied indexes of its first and its last read. */
   readonly since: number
   readonly until: number
-  readonly documents: readonly Document[]
-  /** Documents that were deleted. */
-  readonly gone: readonly string[]
   /** The position once it is copied. */
   readonly position: CopyPosition
 }

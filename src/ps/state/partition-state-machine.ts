@@ -21,9 +21,8 @@ import {threadShare} from '../../env/tasks/thread-share.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Membership} from '../../raft/membership.js'
 import type {LogEntry} from '../../raftstore/log.js'
-import type {StateMachine} from '../../raftstore/state-machine.js'
+import type {AppliedState, StateMachine} from '../../raftstore/state-machine.js'
 import {isLargeWrite} from '../../rpc/call-cost.js'
 import {decodeDocuments} from '../../rpc/document-codec.js'
 import type {ItemResult} from '../../rpc/ps-messages.js'
@@ -56,13 +55,9 @@ export interface StateImage {
 }
 
 /** An image as it is stored, with its position in the group's log and the number of documents in the engine. */
-export interface SavedImage extends StateImage {
+export interface SavedImage extends StateImage, AppliedState {
   /** The number of documents, used to detect engine files that belong to another image. */
   readonly documents: number
-  /** Term of the entry at `appliedIndex`. */
-  readonly term: number
-  /** The group's membership in force at `appliedIndex`. */
-  readonly membership: Membership
 }
 
 type Batch = readonly LoggedDocument[]

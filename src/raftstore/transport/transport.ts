@@ -17,7 +17,7 @@ import type {Log} from '../../env/log.js'
 import type {Connection, ConnectionEvents} from '../../env/net/connection.js'
 import type {DialEnv} from '../../env/net/dial.js'
 import {FrameKind} from '../../env/net/frame.js'
-import {decodeIntroduction} from '../../env/net/introduction.js'
+import {decodeIntroduction, type Introduction} from '../../env/net/introduction.js'
 import {Listener} from '../../env/net/listener.js'
 import type {Address} from '../../env/net/network.js'
 import type {Tls} from '../../env/net/tls.js'
@@ -29,9 +29,7 @@ import {decodePacket, type GroupMessage} from './wire-message.js'
 const channels = ['heartbeat', 'replicate'] as const
 export type RaftChannel = (typeof channels)[number]
 
-export interface TransportOptions {
-  readonly cluster: string
-  readonly node: NodeId
+export interface TransportOptions extends Introduction {
   readonly authKey: string
   /** Accepted from other nodes beside `authKey`. */
   readonly secondAuthKey?: string
