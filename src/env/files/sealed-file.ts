@@ -24,11 +24,11 @@ const sealNames = ['format', 'crc32', 'body']
 export async function readSealed<T extends object>(disk: Disk, path: string): Promise<T | null> {
   const bytes = await disk.readFile(path)
   if (bytes === null) return null
-  if (!isUtf8(bytes)) throw damaged(path)
+  if (!isUtf8(bytes)) throw changedFile(path)
   const text = new TextDecoder().decode(bytes)
   const [, found, checksum, body] = sealed.exec(text) ?? []
   if (body === undefined) return parsedBare<T>(text, path)
-  if (checksumOf(Number(found), body) !== Number(checksum)) throw damaged(path)
+  if (checksumOf(Number(found), body) !== Number(checksum)) throw changedFile(path)
   if (Number(found) > fileFormat) throw tooNew(path, Number(found), fileFormat)
   return parseJson(body) as T
 }
@@ -56,11 +56,11 @@ export function isDamage(thrown: unknown): boolean {
 
 function parsedBare<T extends object>(text: string, path: string): T {
   const value = jsonOrNull(text)
-  if (typeof value !== 'object' || value === null) throw damaged(path)
-  if (sealNames.some((name) => Object.hasOwn(value, name))) throw damaged(path)
+  if (typeof value !== 'object' || value === null) throw changedFile(path)
+  if (sealNames.some((name) => Object.hasOwn(value, name))) throw changedFile(path)
   return value as T
 }
 
-function damaged(path: string): CodedError {
+export function changedFile(path: string): CodedError {
   return new CodedError('DATA_CORRUPT', `${path} is damaged: its content has changed since it was written`)
 }

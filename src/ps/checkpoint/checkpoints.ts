@@ -24,7 +24,7 @@ import {
   fileSummary,
   firstDifference,
 } from '../../env/files/file-summary.js'
-import {fileFormat, readSealed, writeSealed} from '../../env/files/sealed-file.js'
+import {changedFile, fileFormat, readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {SyncFailed} from '../../raftstore/wal/segment.js'
@@ -250,9 +250,7 @@ export class Checkpoints {
   /** Errors: DATA_CORRUPT if `found`, the list of the engine's files, does not match the checksums. */
   async assertIntact(checkpoint: Located, found: readonly FileSummary[]): Promise<void> {
     const path = firstDifference((await this.#stored(checkpoint)).files ?? found, found)
-    if (path === null) return
-    const fault = 'its content has changed since it was written'
-    throw new CodedError('DATA_CORRUPT', `${join(engineDirectoryOf(checkpoint), path)} is damaged: ${fault}`)
+    if (path !== null) throw changedFile(join(engineDirectoryOf(checkpoint), path))
   }
 
   /** Reads the files and compares them with their checksums, if the checkpoint has any. Errors: DATA_CORRUPT, DATA_TOO_NEW. */

@@ -15,7 +15,7 @@ import {type ConvertedFiles, convertDocuments, type DocumentConversion} from '..
 import type {OldDocuments, OldEngine} from '../../conversion/old-engine.js'
 import type {Env} from '../../env/env.js'
 import {fileSummaries, firstDifference} from '../../env/files/file-summary.js'
-import {isDamage} from '../../env/files/sealed-file.js'
+import {changedFile, isDamage} from '../../env/files/sealed-file.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {gap, type RestoreFrom, startCandidates} from '../recovery/restore.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
@@ -126,10 +126,7 @@ async function openCopy(parts: ConversionParts, state: FoundState, signal: Abort
   const copy = join(scratchOf(parts.files), `old-${clock.wallMs()}`)
   await disk.copyTree(state.directory, copy)
   const changed = state.files === undefined ? null : firstDifference(state.files, await fileSummaries(disk, copy))
-  if (changed !== null) {
-    const path = join(state.directory, changed)
-    throw new CodedError('DATA_CORRUPT', `${path} is damaged: its content has changed since it was written`)
-  }
+  if (changed !== null) throw changedFile(join(state.directory, changed))
   signal.throwIfAborted()
   return parts.oldEngine.open(copy, state.image.space, signal)
 }

@@ -61,30 +61,23 @@ async function verifySegment(disk: Disk, {directory, name, isLast, state}: Segme
     const salt = decodeHeader(bytes, sequence, path)
     const scan = scanRecords(bytes, segmentHeaderBytes, salt ?? 0)
     const summary = {path, bytes: bytes.length, records: salt === null ? 0 : scan.records.length}
+    const found = (verdict: VerifiedSegment['state'], fault: string | null) => ({...summary, state: verdict, fault})
     const isTorn = !scan.sealed && scan.end < bytes.length
     if (salt === null || scan.records[0]?.kind !== RecordKind.opening) {
       // A crash during its creation may leave the last segment with an incomplete head.
       const isBeginning = isLast && endsWithOpening(bytes, salt, state.groups.size)
-      return {
-        ...summary,
-        state: isBeginning ? 'torn' : 'damaged',
-        fault: 'the beginning of the file is incomplete or damaged',
-      }
+      return found(isBeginning ? 'torn' : 'damaged', 'the beginning of the file is incomplete or damaged')
     }
     if (isTorn && !(isLast && isTornTail(bytes, scan, salt))) {
-      return {...summary, state: 'damaged', fault: `the record at offset ${scan.end} is damaged`}
+      return found('damaged', `the record at offset ${scan.end} is damaged`)
     }
-    if (!scan.sealed && !isLast) return {...summary, state: 'damaged', fault: 'the end of the file is missing'}
+    if (!scan.sealed && !isLast) return found('damaged', 'the end of the file is missing')
     const segment = new Segment(sequence, path, salt, file, noFailpoints)
     state.segments.set(sequence, segment)
     for (const record of scan.records) state.apply(record, record.offset, segment)
     const fault = scan.sealed ? footerFault(bytes, scan.records, salt) : null
-    if (fault !== null) return {...summary, state: 'damaged', fault}
-    return {
-      ...summary,
-      state: isTorn ? 'torn' : 'sound',
-      fault: isTorn ? `incomplete write at offset ${scan.end}` : null,
-    }
+    if (fault !== null) return found('damaged', fault)
+    return isTorn ? found('torn', `incomplete write at offset ${scan.end}`) : found('sound', null)
   })
 }
 
