@@ -188,18 +188,13 @@ function spaceRoutes({spaces, undeletion, creation, partitionChanges, indexes, f
       spaces.list(params.db_name ?? '', isDetail(query), context),
     ),
     user('GET', space, notFoundOr500, ({params, query}, context) =>
-      spaces.describe(params.db_name ?? '', params.space_name ?? '', isDetail(query), context),
+      spaces.describe(...spaceIn(params), isDetail(query), context),
     ),
     user('PUT', space, 500, ({params, query, body}, context) =>
-      spaces.update(
-        params.db_name ?? '',
-        params.space_name ?? '',
-        {...read.spaceUpdate(body), ...purging(query)},
-        context,
-      ),
+      spaces.update(...spaceIn(params), {...read.spaceUpdate(body), ...purging(query)}, context),
     ),
     user('DELETE', space, 500, ({params, query}, context) =>
-      spaces.delete(params.db_name ?? '', params.space_name ?? '', context, purging(query)),
+      spaces.delete(...spaceIn(params), context, purging(query)),
     ),
     user(
       'POST',
@@ -212,29 +207,29 @@ function spaceRoutes({spaces, undeletion, creation, partitionChanges, indexes, f
       undeletion.purge(deletedName(request), context),
     ),
     user('DELETE', `${space}/partition_change`, 500, ({params}, context) =>
-      partitionChanges.cancel(params.db_name ?? '', params.space_name ?? '', context),
+      partitionChanges.cancel(...spaceIn(params), context),
     ),
     user('GET', `${space}/indexes`, indexStatus, ({params, query}, context) =>
-      indexes.list(params.db_name ?? '', params.space_name ?? '', isDetail(query), context),
+      indexes.list(...spaceIn(params), isDetail(query), context),
     ),
     user('POST', `${space}/indexes`, indexStatus, ({params, body}, context) =>
-      indexes.add(params.db_name ?? '', params.space_name ?? '', read.indexes(body), context),
+      indexes.add(...spaceIn(params), read.indexes(body), context),
     ),
     user('DELETE', `${space}/indexes/:index_name`, indexStatus, ({params}, context) =>
-      indexes.remove(params.db_name ?? '', params.space_name ?? '', params.index_name ?? '', context),
+      indexes.remove(...spaceIn(params), params.index_name ?? '', context),
     ),
     user('POST', `${space}/fields`, statusByCode, ({params, body}, context) => {
       const added = read.addedFields(body)
-      return fields.change(params.db_name ?? '', params.space_name ?? '', (space) => withFields(space, added), context)
+      return fields.change(...spaceIn(params), (space) => withFields(space, added), context)
     }),
     user('PUT', `${space}/fields/:field_name`, statusByCode, ({params, body}, context) => {
       const type = read.widerType(body)
       const widen = (space: Space) => withWiderField(space, params.field_name ?? '', type)
-      return fields.change(params.db_name ?? '', params.space_name ?? '', widen, context)
+      return fields.change(...spaceIn(params), widen, context)
     }),
     user('DELETE', `${space}/fields/:field_name`, statusByCode, ({params}, context) => {
       const drop = (space: Space) => withoutField(space, params.field_name ?? '')
-      return fields.change(params.db_name ?? '', params.space_name ?? '', drop, context)
+      return fields.change(...spaceIn(params), drop, context)
     }),
     user('GET', '/alias', 404, (_, context) => aliases.list(context)),
     user('GET', alias, 404, ({params}, context) => aliases.get(params.alias_name ?? '', context)),
@@ -365,11 +360,9 @@ function settingRoutes({settings}: Master): RouteSpec[] {
   const space = '/config/:db_name/:space_name'
   const isolation = '/config/slow_search_isolation'
   return [
-    user('GET', space, 404, ({params}, context) =>
-      settings.spaceConfig(params.db_name ?? '', params.space_name ?? '', context),
-    ),
+    user('GET', space, 404, ({params}, context) => settings.spaceConfig(...spaceIn(params), context)),
     user('POST', space, 500, ({params, body}, context) =>
-      settings.setSpaceConfig(params.db_name ?? '', params.space_name ?? '', read.spaceConfig(body), context),
+      settings.setSpaceConfig(...spaceIn(params), read.spaceConfig(body), context),
     ),
     user('GET', '/config/request_limit', 500, (_, context) => settings.requestLimit(context)),
     user('POST', '/config/request_limit', 500, ({body}, context) =>
@@ -428,6 +421,10 @@ function purging({purge = 'false'}: RouteRequest['query']): {isPurge: boolean} {
 function deletedName({params, query: {range, id}}: RouteRequest): DeletedName {
   if (id !== undefined && !/^\d{1,15}$/.test(id)) throw bindFault(`id:[${id}] should be the id of a space`)
   return {db: params.db_name ?? '', space: params.space_name ?? '', range, id: id === undefined ? id : Number(id)}
+}
+
+function spaceIn({db_name = '', space_name = ''}: RouteRequest['params']): [db: string, space: string] {
+  return [db_name, space_name]
 }
 
 function isDetail(query: Readonly<Record<string, string | undefined>>): boolean {
