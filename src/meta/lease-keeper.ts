@@ -41,7 +41,6 @@ export class LeaseKeeper {
   #renewedAtMs = 0
   #renewSoon = false
   #state: LeaseState = 'lost'
-  readonly #listeners = new Set<(state: LeaseState) => void>()
   readonly #stopping = new AbortController()
   #running: Promise<void> | null = null
 
@@ -60,12 +59,6 @@ export class LeaseKeeper {
   /** The time since the lease was granted or renewed. */
   get ageMs(): number {
     return this.env.clock.nowMs() - this.#renewedAtMs
-  }
-
-  /** Calls `listener` after each change of state. Returns a function that removes it. */
-  onChange(listener: (state: LeaseState) => void): () => void {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
   }
 
   /**
@@ -207,7 +200,6 @@ export class LeaseKeeper {
     if (this.#state === state) return
     this.#state = state
     this.env.log.info('meta.lease.state', {key: this.options.key, state})
-    for (const listener of this.#listeners) listener(state)
   }
 
   /**

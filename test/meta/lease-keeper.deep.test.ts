@@ -1,4 +1,5 @@
 import {afterAll, afterEach, beforeAll, beforeEach, expect} from 'vitest'
+import type {LogFields} from '../../src/env/log.js'
 import type {EtcdStore} from '../../src/meta/etcd-store.js'
 import {LeaseKeeper, type LeaseKeeperOptions, type LeaseState} from '../../src/meta/lease-keeper.js'
 import type {KeyValue} from '../../src/meta/store.js'
@@ -35,9 +36,16 @@ afterEach(async () => {
 
 /** A busy machine may stop this process for more than a second, and a lease is not renewed meanwhile. */
 function keep(options: Partial<LeaseKeeperOptions> = {}): {keeper: LeaseKeeper; states: LeaseState[]} {
-  const keeper = new LeaseKeeper(through, env, {key, value: 'here', ttlSeconds: 3, ...options})
   const states: LeaseState[] = []
-  keeper.onChange((state) => states.push(state))
+  const info = (event: string, fields?: LogFields) => {
+    if (event === 'meta.lease.state') states.push(fields?.state as LeaseState)
+    env.log.info(event, fields)
+  }
+  const keeper = new LeaseKeeper(
+    through,
+    {...env, log: {...env.log, info}},
+    {key, value: 'here', ttlSeconds: 3, ...options},
+  )
   keepers.push(keeper)
   return {keeper, states}
 }
