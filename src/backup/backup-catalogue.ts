@@ -2,7 +2,7 @@
 
 import {createHash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
-import {isObject, parseJson, stringifyJson} from '../entity/json.js'
+import {encodeJson, isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {getOrMake} from '../entity/maps.js'
 import {CodedError} from '../errors/coded-error.js'
 import {tooNew} from '../errors/too-new.js'
@@ -106,7 +106,7 @@ export async function readStoredPartition(blocks: BlockStore, sha256: string): P
 
 /** The content of the block of a partition's state. */
 export function encodeStoredPartition(state: StoredPartition): Uint8Array {
-  return new TextEncoder().encode(stringifyJson({format, ...state}))
+  return encodeJson({format, ...state})
 }
 
 export function blocksIn(store: ObjectStore, space: BackedUpSpace): BlockStore {

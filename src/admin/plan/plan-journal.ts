@@ -8,7 +8,7 @@
 
 import {isUtf8} from 'node:buffer'
 import {join} from 'node:path'
-import {jsonOrNull, stringifyJson} from '../../entity/json.js'
+import {encodeJson, jsonOrNull, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {type Disk, writeSynced} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process/process-identity.js'
@@ -99,7 +99,7 @@ export class PlanJournal {
   /** Stores the doctor's findings at the time when the plan was made. Later calls for the same plan do nothing. */
   async keepFindings(id: string, findings: readonly string[]): Promise<void> {
     if ((await this.findings(id)) !== null) return
-    const content = new TextEncoder().encode(stringifyJson(findings.slice(0, findingsMax)))
+    const content = encodeJson(findings.slice(0, findingsMax))
     await writeSynced(this.disk, this.#findingsPath(id), content)
   }
 

@@ -12,7 +12,7 @@ import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
 import {addToIndex} from '../../backup/version-index.js'
 import type {BackupStorage, PartitionSummary, SpaceBackup} from '../../entity/backup.js'
-import {stringifyJson} from '../../entity/json.js'
+import {encodeJson, stringifyJson} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
@@ -68,7 +68,7 @@ export class Backups {
     }
     const task = await this.tasks.begin({kind: 'backup', ...subject, place: store.place}, call)
     await task.orFailed(async () => {
-      await store.write(schemaKey(name), new TextEncoder().encode(stringifyJson(space)), call.signal)
+      await store.write(schemaKey(name), encodeJson(space), call.signal)
       await addToIndex(store, source, name.version)
     })
     task.run(async (own) => {

@@ -7,7 +7,7 @@
  * Records must be redacted before other values, because names are learnt from their fields. In other texts only known
  * names are replaced, and those in the lines of the audit log and in the subjects of events, whose objects may be gone.
  */
-import {isObject, jsonOrNull, parseJson, stringifyJson} from '../../../entity/json.js'
+import {encodeJson, isObject, jsonOrNull, parseJson, stringifyJson} from '../../../entity/json.js'
 import {builtInRoles} from '../../../entity/role.js'
 import type {Keys} from '../../../meta/keys.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -32,7 +32,7 @@ function withoutSecrets(keys: Keys, kv: KeyValue): KeyValue {
   const hidden = Object.fromEntries(
     Object.entries(record).map(([name, value]) => [name, /password|secret|^filter$/i.test(name) ? '***' : value]),
   )
-  return {...kv, value: new TextEncoder().encode(stringifyJson(hidden))}
+  return {...kv, value: encodeJson(hidden)}
 }
 
 /** Whether this is the record of a user from a bundle. */
