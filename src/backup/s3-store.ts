@@ -37,6 +37,9 @@ const foreignAttemptsMax = 3
 const pauses = {firstMs: 200, mostMs: 5_000}
 /** The time until the first byte of an answer, and between two parts of it. */
 const silenceMaxMs = 60_000
+/** A storage that has never answered gets less time, so that its name is in the error before a command times out. */
+const firstContact = {silenceMaxMs: 15_000, attemptsMax: 2}
+const silenceCodes = ['UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT']
 /** Far more than any object of a backup has. */
 const answerBytesMax = 128 * 1024 * 1024
 const md5StepBytes = 1024 * 1024
@@ -48,6 +51,7 @@ export class S3Store implements ObjectStore {
   #route: S3Route
   /** Those of the last request. */
   #credentials: S3Credentials
+  #hasAnswered = false
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
   constructor(
@@ -157,7 +161,8 @@ export class S3Store implements ObjectStore {
       if (thrown instanceof CodedError) throw thrown
       const error = this.#errorOf(call, thrown)
       const attempts = thrown instanceof ForeignAnswer ? foreignAttemptsMax : error.retryable ? attemptsMax : 1
-      if (attempt >= attempts) throw error
+      const isSilent = !this.#hasAnswered && silenceCodes.includes(Object(thrown).code)
+      if (attempt >= (isSilent ? firstContact.attemptsMax : attempts)) throw error
     }
     return new BackOff(this.env, pauses).repeat(() => this.#follow(call, signal).then(understand), failed, signal)
   }
@@ -200,9 +205,10 @@ export class S3Store implements ObjectStore {
       headers: Object.fromEntries(headers),
       ...(content === undefined ? {} : {body: content}),
       ...(signal === undefined ? {} : {signal}),
-      headersTimeout: silenceMaxMs,
+      headersTimeout: this.#hasAnswered || content !== undefined ? silenceMaxMs : firstContact.silenceMaxMs,
       bodyTimeout: silenceMaxMs,
     })
+    this.#hasAnswered = true
     const chunks: Uint8Array[] = []
     let bytes = 0
     // This throws if the body ends before the length that was announced.
@@ -216,7 +222,7 @@ export class S3Store implements ObjectStore {
 
   #errorOf({method, key, query}: S3Call, thrown: unknown): CodedError {
     const {message, code} = thrown as NodeJS.ErrnoException
-    const detail = this.#withoutKeys(message || code || 'no answer')
+    const detail = silenceCodes.includes(code ?? '') ? 'no response' : this.#withoutKeys(message || code || 'no answer')
     if (thrown instanceof ForeignAnswer) {
       return paramError(
         `${this.place} does not answer ${method} ${query?.prefix ?? key} as S3 does: ${detail}; check the endpoint, and any proxy before it`,

@@ -97,6 +97,15 @@ describe('a storage that misbehaves', () => {
     expect([...s3.objects.keys()].filter((key) => /\/(unstored|lost)\/backup.json/.test(key))).toEqual([])
   })
 
+  test('only delays a backup if it is away when the master writes the record', async () => {
+    let refusals = 7
+    s3.instead = (asked) =>
+      /^PUT .*\/delayed\/backup.json/.test(asked) && refusals-- > 0 ? s3Error(503, 'ServiceUnavailable') : undefined
+    expect(await backUp('delayed')).toMatchObject(completed)
+    expect(refusals).toBe(-1)
+    expect((await remove('delayed')).code).toBe(0)
+  })
+
   test('loses no block to a deletion, and a deleted backup is not completed any more', async () => {
     for (const version of ['kept', 'doomed']) expect(await backUp(version)).toMatchObject(completed)
     // As with backups of an earlier release, only the masters know what the listing leaves out.
@@ -373,6 +382,12 @@ describe('vearchctl backup', () => {
     ])
     const alone = await command(`backup verify --backup-version ${created?.version} --from`, ...storage())
     expect([alone.code, alone.body.error?.message]).toEqual([3, expect.stringContaining('cannot be restored')])
+  })
+
+  test('names a storage that never answers, instead of the master that waits for it', async () => {
+    const {release} = hold(/./)
+    const {body} = await command('backup create db/items --to', ...storage()).finally(release)
+    expect(body.error?.message).toContain(`s3://backups/tool at ${s3.storage.endpoint}: no response`)
   })
 
   test.each(['list --from', 'verify --from', 'show db/items --from', 'create db/items --to'])(

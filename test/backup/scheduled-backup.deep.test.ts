@@ -19,6 +19,7 @@ import {etcdClient} from '../harness/etcd-client.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {beginRestore, completed, digests, documentOf, restoreEnd} from './backup-harness.js'
+import {S3Mock} from './s3-mock.js'
 
 const golden = join(import.meta.dirname, '..', 'golden', 'shipped-log-1')
 const everything = {operator: 'AND', conditions: [{field: 'title', operator: 'NOT IN', value: ['none']}]}
@@ -310,4 +311,28 @@ test('a renamed space keeps its schedule, and a shorter retention is a destructi
   await cli('backup', 'schedule', 'db/renamed', '--to', place, '--keep=30d')
   const {body} = await cli('backup', 'schedule', 'db/renamed', '--to', place, '--dry-run')
   expect(body.data?.[0]?.step).toBe('schedule backups of db/renamed, and keep them for 7d instead of 30d')
+})
+
+test('a schedule is moved away from a bucket that hangs', async ({onTestFinished}) => {
+  const s3 = await S3Mock.start()
+  onTestFinished(() => s3.stop())
+  const {endpoint, region, accessKey, secretKey} = s3.storage
+  // A schedule stores no keys.
+  for (const {process} of [...cluster.masters, ...cluster.servers]) {
+    await process.end()
+    process.environment = {...process.environment, AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey}
+    process.start()
+    await process.whenReady()
+  }
+  const bucket = ['s3://backups', '--endpoint', `http://${endpoint}`, '--region', region, '--log-every=1s']
+  expect((await cli('backup', 'schedule', 'db/renamed', '--to', ...bucket)).body.error).toBeUndefined()
+  await until('it is backed up', () => [...s3.objects.keys()].some((key) => key.endsWith('backup.json')), 60_000)
+  await new Promise<void>((isHanging) => {
+    s3.before = (asked) => (/^GET .*\/_log\/index/.test(asked) ? new Promise(() => isHanging()) : Promise.resolve())
+  })
+  const place = join(home, 'moved')
+  await mkdir(place)
+  await cli('backup', 'schedule', 'db/renamed', '--to', place)
+  const listed = async () => (await cli('backup', 'list', 'db/renamed', '--from', place)).body.data ?? []
+  await until('it is backed up to the directory', async () => (await listed()).length > 0, 45_000, 300)
 })

@@ -57,7 +57,7 @@ export class Backups {
     const db = await findDb(this.dependencies, dbName, call)
     const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
     requireCreated(space)
-    const store = openObjectStore(request.storage, this.env)
+    const store = this.#storeFor(request.storage, call)
     const source = {cluster: this.cluster, db: db.value.name, space: space.name}
     const name = {...source, version: await this.#newVersion(store, source, request.version)}
     const subject = {
@@ -73,7 +73,7 @@ export class Backups {
     })
     task.run(async (own) => {
       const began = this.env.clock.wallMs()
-      const {partitions, space: stored} = await this.#storePartitions(name, space, {store, request, task}, own)
+      const {partitions, space: stored} = await this.#storePartitions(name, space, {request, task}, own)
       const backup: SpaceBackup = {
         cluster: name.cluster,
         ...subject,
@@ -85,7 +85,8 @@ export class Backups {
         partitions,
       }
       await task.assertClaimed(own)
-      await writeBackup(store, name, backup, own.signal)
+      const write = () => writeBackup(openObjectStore(request.storage, this.env), name, backup, own.signal)
+      await persistently(this.dependencies, {what: 'the storage', waits: task.waits}, own, write)
       // If the claim was lost, a deletion may have removed blocks after this backup had found them present.
       await task.assertClaimed(own)
     })
@@ -128,6 +129,14 @@ export class Backups {
     })
   }
 
+  /**
+   * Its requests end with the call, so a storage that hangs does not delay a cancellation. Not for deletions and the record
+   * of a backup: these must not take effect after their claim has ended.
+   */
+  #storeFor(storage: BackupStorage, {signal}: Call): ObjectStore {
+    return openObjectStore(storage, {...this.env, signal})
+  }
+
   async #newVersion(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined): Promise<string> {
     const isThere = async (version: string) => (await readBackup(store, {...source, version})) !== null
     if (wanted !== undefined) {
@@ -145,14 +154,14 @@ export class Backups {
   async #storePartitions(
     name: BackupName,
     begun: Space,
-    {store, request, task}: {readonly store: ObjectStore; readonly request: BackupRequest; readonly task: RunningTask},
+    {request, task}: {readonly request: BackupRequest; readonly task: RunningTask},
     call: Call,
   ): Promise<Pick<SpaceBackup, 'space' | 'partitions'>> {
     const {version: _, ...source} = name
     const {storage, isFull, bytesPerSecond} = request
     const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
     const asked = {storage, source, mark: schemaKey(name), isFull, ...rate}
-    const blocks = blocksIn(store, name)
+    const blocks = blocksIn(this.#storeFor(storage, call), name)
     for (let round = 1; round <= roundsMax; round++) {
       const space = await this.#current(begun, call)
       const hasOtherPartitions = async () => slotsIn(await this.#current(begun, call)) !== slotsIn(space)
@@ -181,7 +190,13 @@ export class Backups {
       const partitions = summaries.flat()
       const schemas = new Map<string, Space>()
       for (const {state} of partitions) {
-        const {space: found} = await readStoredPartition(blocks, state)
+        const read = () => readStoredPartition(blocks, state)
+        const {space: found} = await persistently(
+          this.dependencies,
+          {what: 'the storage', waits: task.waits},
+          call,
+          read,
+        )
         schemas.set(stringifyJson([found.fields, found.indexes, found.field_changes]), found)
       }
       const [schema] = schemas.values()

@@ -55,7 +55,7 @@ export class ScheduledSpace {
   ) {
     const {storage, ...settings} = schedule
     this.#source = {cluster: parts.cluster, db: schedule.db_name, space: space.name}
-    this.#store = openObjectStore(storage, parts.env)
+    this.#store = openObjectStore(storage, {...parts.env, signal: this.#stopping.signal})
     this.#log = new ShippedLog(parts.dependencies, this.#source, storage, this.#store)
     const {place} = this.#store
     const known = stored?.place === place && stored.space_id === space.id ? stored : {since: this.#now}
