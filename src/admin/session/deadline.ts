@@ -1,7 +1,12 @@
 /** The timeout of a command. It is suspended while the user is asked a question. */
-import {sentence} from '../../entity/sentence.js'
+import {sentence, type Text} from '../../entity/sentence.js'
 import type {Clock, Timer} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'
+
+/** Suggests about five times the timeout that has run out. */
+export function waitLonger(timeoutMs: number): Text {
+  return sentence`wait longer with --timeout ${timeoutMs <= 12_000 ? '60s' : `${Math.ceil(timeoutMs / 12_000)}m`}`
+}
 
 export class CommandDeadline {
   readonly #timeout = new AbortController()
@@ -45,9 +50,7 @@ export class CommandDeadline {
     this.#startedAtMs = this.clock.nowMs()
     this.#timer = this.clock.after(Math.max(0, this.#leftMs), () => {
       const detail = sentence`no response from ${this.awaited()} within ${this.timeoutMs} ms`
-      this.#timeout.abort(
-        new CodedError('TIMEOUT', detail, {outcome: 'unknown', hint: sentence`wait longer with --timeout 60s`}),
-      )
+      this.#timeout.abort(new CodedError('TIMEOUT', detail, {outcome: 'unknown', hint: waitLonger(this.timeoutMs)}))
     })
   }
 }

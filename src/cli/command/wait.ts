@@ -5,6 +5,7 @@
  * out.
  */
 
+import {waitLonger} from '../../admin/session/deadline.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {orAborted} from '../../env/tasks/or-aborted.js'
@@ -50,7 +51,7 @@ export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Wa
   return withTimeout({clock}, timeoutMs, (late) =>
     orAborted(poll(AbortSignal.any([waiting.signal, late])), late).catch((thrown: unknown) => {
       if (!late.aborted) throw thrown
-      const hint = sentence`wait longer with --timeout 10m`
+      const hint = waitLonger(timeoutMs)
       throw new CodedError('TIMEOUT', sentence`timed out after ${timeoutMs} ms: ${status}`, {exit: 'timedOut', hint})
     }),
   )
