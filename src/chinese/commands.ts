@@ -82,6 +82,8 @@ export const commandsChinese = {
   'key {} does not exist': '键 {0} 不存在',
   'check the current value: vearchctl meta get {}': '查看当前值：vearchctl meta get {0}',
   'your text is saved in {}': '您编辑的内容保存在 {0}',
+  'router {} is not registered: if it runs, it does not reach etcd and ignores this change until it does; see vearchctl doctor VC138':
+    '路由节点 {0} 未注册：如果它在运行，则它无法连接 etcd，在恢复连接前会忽略此更改；参见 vearchctl doctor VC138',
   'stored, but a server does not use it yet, and will when it is started: {}':
     '已保存，但有服务器尚未使用，它启动后会使用：{0}',
   '{} has no records of cluster {}, only of {}': '{0} 中没有集群 {1} 的记录，只有 {2} 的',
@@ -194,7 +196,7 @@ export const commandsChinese = {
   'no response from {} within {} ms': '{0} 在 {1} 毫秒内无响应',
   'the command did not end within {} ms, although etcd responds': '命令未在 {0} 毫秒内结束，但 etcd 响应正常',
   'to see what does not respond: vearchctl health --explain': '查看哪个节点没有响应：vearchctl health --explain',
-  'wait longer with --timeout 60s': '用 --timeout 60s 等待更久',
+  'wait longer with --timeout {}': '用 --timeout {0} 等待更久',
   'no {} responded to {} {}: {}': '没有 {0} 响应 {1} {2}：{3}',
   'the change may have been made, or may go on when a master runs again: look at its object before you repeat it':
     '更改可能已经完成，也可能在 master 恢复后继续：重试之前请先查看相关对象',
@@ -283,7 +285,6 @@ export const commandsChinese = {
   'unknown command: {}': '未知命令：{0}',
   'the cluster did not respond': '集群无响应',
   'timed out after {} ms: {}': '{0} 毫秒后超时：{1}',
-  'wait longer with --timeout 10m': '用 --timeout 10m 等待更久',
   'still there: {}': '仍然存在：{0}',
   'no matching object exists': '没有符合条件的对象',
   'not yet: {} ({} of {})': '尚未满足条件：{0}（{1}/{2}）',

@@ -77,7 +77,8 @@ export async function sendRequests(
 ): Promise<Listing<RequestRow>> {
   const masters = await session.masters()
   const rows: RequestRow[] = []
-  const warnings: Text[] = []
+  const revokes = requests.some(({method}) => method === 'PUT' || method === 'DELETE')
+  const warnings = revokes ? await unregisteredRouters(session) : []
   for (const request of requests) {
     const {action, step, method, path, body, loses = [], changesStepwise} = request
     const before = await recordsAt(session, loses)
@@ -98,6 +99,20 @@ export async function sendRequests(
     rows.push({done: step, master: value.master, txn, answer: value.data ?? null})
   }
   return {rows, source: null, warnings}
+}
+
+/** Warns of routers that may go on accepting a deleted account, or writing to a deleted space. */
+async function unregisteredRouters(session: Session): Promise<Text[]> {
+  const meta = await session.readingAt(null)
+  const warnings: Text[] = []
+  for await (const {key} of meta.scan(meta.keys.startedRouterPrefix, {keysOnly: true})) {
+    const address = key.slice(meta.keys.startedRouterPrefix.length)
+    if ((await meta.get(meta.keys.router(address))) !== null) continue
+    warnings.push(
+      sentence`router ${address} is not registered: if it runs, it does not reach etcd and ignores this change until it does; see vearchctl doctor VC138`,
+    )
+  }
+  return warnings
 }
 
 /** Masters of earlier versions know neither the routes nor the fields of later features. */
