@@ -162,6 +162,8 @@ export const findingsChinese = {
   'index missing or failed': '索引缺失或构建失败',
   'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.':
     '没有索引时，搜索会逐一比较每个向量。构建失败的索引在重建之前不会恢复。',
+  'node {node} lacks the index {index}, whose drop was left half done: drop it again, and add it if you need it':
+    '节点 {node} 缺少索引 {index}，对它的删除只完成了一半：请再次删除它，如有需要再重新添加',
   'node {node}: index build failed for {indexes}': '节点 {node}：索引 {indexes} 构建失败',
   'node {node}: {docs} documents without an index; every search scans all of them':
     '节点 {node}：{docs} 个文档没有索引；每次搜索都会扫描全部文档',
@@ -382,8 +384,8 @@ export const findingsChinese = {
     '{all} 个 master 中有 {count} 个无响应，etcd 已失去多数派：在它们恢复之前，无法更改空间或账户，故障的服务器不会被替换，服务器和 router 也无法启动；若它们的磁盘已丢失，请参阅 vearchctl master etcd recover --help',
   'node {node} has failed every {call} for {time}, {count} in all: {error}':
     '节点 {node} 的所有 {call} 已持续失败 {time}，共 {count} 次：{error}',
-  'node {node} applies no new entries: its engine or its disk is slow or hangs, or the disk is full':
-    '节点 {node} 不再应用新的日志条目：引擎或磁盘很慢或卡住，或磁盘已满',
+  'node {node} applies no new entries: its engine or its disk is slow or hangs, the disk is full, or they do not reach it':
+    '节点 {node} 不再应用新的日志条目：引擎或磁盘很慢或卡住、磁盘已满，或条目无法到达该节点',
   'replica that does not serve': '副本无法提供服务',
   'The server answers commands, but this replica has failed all reads or all writes for 10 seconds, or applies no entries. Its disk may hang, a thread of its engine may be stuck, or the machine may be overloaded. Read its log, and look at `vearchctl requests list`. If the replica leads and there are others, `vearchctl partitions transfer-leader` brings writes back. A restart of the server loses no acknowledged write.':
     '服务器能响应命令，但这个副本的所有读取或所有写入已持续失败 10 秒，或者它不再应用日志条目。可能是磁盘卡住、引擎的某个线程卡住，或机器过载。请查看它的日志和 `vearchctl requests list`。如果它是主副本且还有其他副本，`vearchctl partitions transfer-leader` 可以恢复写入。重启服务器不会丢失已确认的写入。',

@@ -178,7 +178,7 @@ export class Master {
       new LeaderElectedTask(dependencies, this.#session, partitionChangesTask, self.name),
       new PartitionChangeSteps(dependencies, removal),
     )
-    this.indexes = new Indexes(dependencies)
+    this.indexes = new Indexes(dependencies, this.background)
     this.fields = new SpaceFields(dependencies)
     this.servers = new Servers(dependencies)
     this.requests = new ServedRequests(dependencies, options.askRouter ?? askRouter(nodeRequest(null)))

@@ -403,7 +403,7 @@ describe('indexes', () => {
       return {}
     }
     second.behaviour.changeIndexes = async () => {
-      throw new CodedError('PARTITION_IS_CLOSED', 'closing')
+      throw new CodedError('PARTITION_IS_CLOSED', 'closing', {retryable: true})
     }
     const refused = await harness.call('POST', '/dbs/d/spaces/s/indexes', {
       indexes: [{name: 'i', type: 'SCALAR', field_name: 'k'}],
@@ -414,5 +414,11 @@ describe('indexes', () => {
       [0, ['i']],
     ])
     expect((await harness.call('GET', '/dbs/d/spaces/s/indexes')).data.indexes).toHaveLength(1)
+    let reverted: readonly string[] = []
+    second.behaviour.changeIndexes = async ({remove}) => {
+      reverted = remove
+      return {}
+    }
+    await until('the revert reaches the other server too', () => reverted.includes('i'))
   })
 })

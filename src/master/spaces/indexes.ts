@@ -25,6 +25,8 @@ import {
   reportTimeoutMs,
 } from '../servers/partition-servers.js'
 import {requireServersFor, serversOf} from '../servers/server-abilities.js'
+import type {Background} from '../tasks/background.js'
+import {persistently} from '../tasks/persistently.js'
 
 export interface IndexList {
   readonly db_name: string
@@ -54,6 +56,7 @@ interface Change {
 }
 
 const revertTimeoutMs = 10_000
+const repeatTimeoutMs = 600_000
 
 const binaryIsFixed =
   'an index BINARYIVF can not be added or removed, because it decides whether its field holds bits or floats; create another space'
@@ -62,7 +65,10 @@ const cosineIsFixed =
   'Cosine needs normalised vectors, and this field has others; add a field with Cosine, and write its vectors'
 
 export class Indexes {
-  constructor(private readonly dependencies: Dependencies) {}
+  constructor(
+    private readonly dependencies: Dependencies,
+    private readonly background: Background,
+  ) {}
 
   async list(dbName: string, spaceName: string, detail: boolean, call: Call): Promise<IndexList> {
     const {value: space} = await findSpace(this.dependencies, dbName, spaceName, call)
@@ -113,24 +119,39 @@ export class Indexes {
       return replacing(stored, change.after)
     }
     return amend(this.dependencies.repository.store, call, attempt).catch(async (thrown: unknown) => {
-      if (sent !== undefined) await this.#revert(sent.before, sent.change)
+      if (sent !== undefined) await this.#revertOrRepeat(sent.before, sent.change)
       throw thrown
     })
   }
 
+  /** The first attempt precedes the answer. It is repeated in the background for a partition that is not reached. */
+  async #revertOrRepeat(before: Space, change: Change): Promise<void> {
+    const what = `the indexes of space ${before.name}`
+    await this.#revert(before, change, new AbortController().signal).catch(() =>
+      this.background.run(what, repeatTimeoutMs, (call) =>
+        persistently(this.dependencies, {what, waits: () => {}}, call, () => this.#revert(before, change, call.signal)),
+      ),
+    )
+  }
+
   /** Has its own timeout, because the request may have timed out already. */
-  async #revert(before: Space, {add, remove}: Change): Promise<void> {
+  async #revert(before: Space, {add, remove}: Change, signal: AbortSignal): Promise<void> {
     const {repository, clock} = this.dependencies
-    const call = ownCall(clock, new AbortController().signal, revertTimeoutMs)
+    const call = ownCall(clock, signal, revertTimeoutMs)
+    let failure = null as CodedError | null
     await amend(repository.store, call, async () => {
       const stored = await repository.space(before.db_id, before.id, call)
       // A space that was deleted meanwhile may be undeleted.
       const after = stored?.value ?? before
-      const isListed = ({name}: IndexSpec) => after.indexes?.some((index) => index.name === name)
-      const inverse = {add: remove.filter(isListed), remove: add.filter((index) => !isListed(index))}
-      await this.#applyToPartitions({after, ...inverse}, call)
+      const listed = ({name}: IndexSpec) => after.indexes?.find((index) => index.name === name)
+      const inverse = {
+        add: remove.flatMap((index) => listed(index) ?? []),
+        remove: add.filter((index) => !listed(index)),
+      }
+      failure = await this.#applyToPartitions({after, ...inverse}, call)
       return stored === null ? {transaction: null, result: after} : replacing(stored, after)
     })
+    if (failure !== null) throw failure
   }
 
   async #applyToPartitions({after, add, remove}: Change, call: Call): Promise<CodedError | null> {

@@ -53,6 +53,15 @@ const config = (text: string): Change => {
   }
 }
 
+/** The space lists an index that partition 1 lacks. */
+const withoutIndex = (more: object): Change => {
+  return (cluster) => {
+    const field = {name: 'v', type: 'vector', dimension: 4, index: {name: 'gamma', type: 'FLAT'}}
+    cluster.editSpace({fields: [field], ...more})
+    cluster.changeInfo(1, 1, {index_build_state: {}})
+  }
+}
+
 const withTls = 'signkey = "own"\n[tls]\ncert_file = "/c.pem"\nkey_file = "/k.pem"\nca_file = "/ca.pem"'
 
 const silentMember = {memberErrors: [{id: '77', errors: ['refused'], endpoint: '10.0.0.9:2370', isSilent: true}]}
@@ -780,6 +789,16 @@ const rows: readonly Row[] = [
     (cluster) => cluster.changeInfo(2, 1, {index_build_state: {gamma: 'FAILED'}}),
     ['partition 1'],
     ['an index that is being built', (cluster) => cluster.changeInfo(2, 1, {index_build_state: {gamma: 'BUILDING'}})],
+  ],
+  [
+    'an index that a partition has dropped alone',
+    'VC124',
+    withoutIndex({}),
+    ['partition 1'],
+    [
+      'that of a field which it has not heard of',
+      withoutIndex({field_changes: {version: 1, added: {v: 1}, dropped_vectors: {}}}),
+    ],
   ],
   [
     'many documents without an index',

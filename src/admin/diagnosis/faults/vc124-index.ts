@@ -1,9 +1,15 @@
+import {indexesOf} from '../../../engine/space-indexes.js'
+import type {PartitionInfo} from '../../../entity/report.js'
 import {texts} from '../../messages/message.js'
+import {areRecordsOld} from '../../snapshot/cluster-snapshot.js'
+import {leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {running} from '../../snapshot/replica-facts.js'
-import {doctorCheck, evidence, ofPartition} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC124: 'node {node}: index build failed for {indexes}',
+  'VC124.dropped':
+    'node {node} lacks the index {index}, whose drop was left half done: drop it again, and add it if you need it',
   'VC124.unbuilt': 'node {node}: {docs} documents without an index; every search scans all of them',
 })
 
@@ -18,15 +24,23 @@ export const vc124 = doctorCheck({
   explanation:
     'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.',
   needs: ['nodes'],
+  isInHealth: true,
   restsOnAnswers: true,
-  *check({partitions}) {
-    for (const observed of partitions.values()) {
-      for (const {node, info, source} of running(observed)) {
+  *check(snapshot) {
+    for (const observed of snapshot.partitions.values()) {
+      for (const {node, info, source, isOfVearch} of running(observed)) {
         const about = {subject: ofPartition(observed.id), next: `vearchctl partitions show ${observed.id}`}
         const broken = Object.entries(info.index_build_state ?? {}).filter(([, state]) => state === 'FAILED')
         if (broken.length > 0) {
           const indexes = broken.map(([name]) => name)
           yield {...about, message: say('VC124', {node, indexes}), evidence: [evidence(source, {FAILED: indexes})]}
+          continue
+        }
+        const isComparable = node === leaderOf(observed) && !isOfVearch && !areRecordsOld(snapshot)
+        const index = isComparable ? droppedIndex(observed, info) : undefined
+        if (index !== undefined) {
+          const message = say('VC124.dropped', {node, index})
+          yield {...about, message, evidence: [evidence(source, {missing: index})], health: degradation(message)}
           continue
         }
         if (info.index_status !== 0 || info.doc_num < documentsMin) continue
@@ -37,3 +51,10 @@ export const vc124 = doctorCheck({
     }
   },
 })
+
+/** An index that the space lists and the replica lacks. That of an added field comes with the next call of a router. */
+function droppedIndex({listing}: ObservedPartition, {index_build_state: states, catching_up}: PartitionInfo) {
+  if (listing === null || states === undefined || catching_up) return undefined
+  const isAdded = (field: string) => listing.space.value.field_changes?.added[field] !== undefined
+  return indexesOf(listing.space.value).find(({name, fields}) => !(name in states) && !fields.some(isAdded))?.name
+}
