@@ -364,7 +364,7 @@ export class PartitionServer {
       sharedLog,
       raft,
       peers: this.#peers,
-      withoutLease: (node) => (this.#heartbeat?.hasLease ? this.#peers.withoutLease(node) : null),
+      lacksLease: (node) => this.#heartbeat?.hasLease === true && this.#peers.lacksLease(node),
       rpc: this.#client,
       ...metadataLookups(this.parts, nodeId, this.#stopping.signal),
       transfers: new Pool('checkpoints', {running: config.ps.raft_snap_concurrency, waiting: waitingMax}),

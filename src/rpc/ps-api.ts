@@ -136,6 +136,8 @@ export interface PsApi {
   }
   /** Transfers leadership to a voter, or to the most advanced one if `to` is null. Answers when another member leads. */
   transferLeadership: {request: {partitionId: PartitionId; to: NodeId | null}; response: {leader: NodeId}}
+  /** Has a follower ask its leader for the leadership. GUARD_FAILED if it knows none, or could not serve at once. */
+  takeLeadership: {request: {partitionId: PartitionId}; response: {leader: NodeId}}
   /**
    * Quarantines a replica that its group has removed. It is no error if the node does not have it. GUARD_FAILED if a
    * later change than `change` has created the replica. Returns its new directory, or null if there was no replica.

@@ -375,6 +375,7 @@ export class FakeServer {
         this.groups.lead(partitionId, leader)
         return {leader}
       },
+      takeLeadership: () => Promise.reject(new CodedError('GUARD_FAILED', 'it knows no leader')),
       retireReplica: async ({partitionId}) => {
         this.partitions.delete(partitionId)
         return {directory: '/aside'}

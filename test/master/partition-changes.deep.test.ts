@@ -1,4 +1,6 @@
 import {afterAll, afterEach, beforeAll, expect} from 'vitest'
+import {nodeId} from '../../src/entity/ids.js'
+import {partitionRole} from '../../src/entity/partition-change.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
@@ -256,6 +258,27 @@ describe('more partitions', () => {
     await untilState('copying')
     isStuck = false
     expect(await asked).toMatchObject({code: 0, data: {partition_num: 3}})
+  })
+
+  test('get another leader for a partition whose own does not answer the master', async () => {
+    harness = await MasterHarness.start(etcd, 2)
+    await harness.call('POST', '/dbs/d')
+    await harness.call('POST', '/dbs/d/spaces', spaceBody('s', {partition_num: 1, replica_num: 2}))
+    const leader = () => [...harness.master.master.dependencies.view.partitions.values()][0]?.leader_name
+    await until('the leader is known', () => Boolean(leader()))
+    const asked: boolean[] = []
+    for (const {behaviour, node} of harness.servers) {
+      behaviour.followSpace = async ({partitionId, space}) => {
+        if (asked.length === 0) throw new CodedError('CALL_RPCCLIENT_FAILED', 'no connection', {retryable: true})
+        return {role: partitionRole(space, partitionId)}
+      }
+      behaviour.takeLeadership = async () => {
+        asked.push(node === leader())
+        return {leader: nodeId(node)}
+      }
+    }
+    expect(await change({partition_num: 2})).toMatchObject({code: 0, data: {partition_num: 2}})
+    expect(asked).toEqual([false])
   })
 
   test('are waited for by a request that is repeated, and other numbers are refused meanwhile', async () => {

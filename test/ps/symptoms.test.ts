@@ -2,6 +2,7 @@ import {describe, expect, it} from 'vitest'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {CallFailures} from '../../src/ps/calls/failing-calls.js'
+import {replacedError} from '../../src/ps/calls/partition-writes.js'
 import {Incidents} from '../../src/ps/server/incidents.js'
 
 const clock = {ms: 0, nowMs: () => clock.ms}
@@ -24,6 +25,10 @@ describe('failing calls', () => {
     expect(failures.of(partition)).toEqual([{call: 'search', count: 12, for_ms: 13_000, error: 'timeout:search'}])
     failures.succeeded(partition, 'search')
     expect(failures.of(partition)).toEqual([])
+  })
+
+  it('include those that a sealed partition refuses', async () => {
+    expect((await failing(replacedError(partition))).of(partition)).toMatchObject([{count: 12}])
   })
 
   it('are forgotten when clients stop', async () => {

@@ -7,7 +7,7 @@
  * | ----------- | --------------------------------------------------------------- | -------------------- | ------------------ |
  * | `creating`  | the new partitions are created and elect leaders                | serve                | take only copies   |
  * | `copying`   | documents are copied and indexed until few changes are left     | serve, note changes  | take only copies   |
- * | `sealed`    | the last changes are copied                                     | refuse writes        | take only copies   |
+ * | `sealed`    | the last changes are copied                                     | refuse everything    | take only copies   |
  * | `switching` | both are told; then the record lists only the new partitions    | refuse everything    | serve              |
  * | `undoing`   | the old partitions are told; then the new ones are removed      | serve                | are removed        |
  *
@@ -268,7 +268,18 @@ export class PartitionChangeSteps {
       const {role} = await callLeader(this.dependencies, partition, 'followSpace', request, call)
       assertRole(partitionId, role, partitionRole(space, partitionId))
     })
+    const unreached = told.filter((one) => !one.ok && one.error.errorName === 'CALL_RPCCLIENT_FAILED')
+    await onEach(unreached, ({item}) => this.#replaceLeader(item, call))
     valuesOf(told)
+  }
+
+  /** A leader that only this master cannot reach would stay in office, and keep a sealed space from serving. */
+  async #replaceLeader({id: partitionId, replicas = []}: Partition, call: Call): Promise<void> {
+    const record = this.dependencies.view.partitions.get(partitionId)
+    for (const node of (record?.replicas ?? replicas).filter((one) => one !== record?.leader_name)) {
+      const taken = callServer(this.dependencies, node, 'takeLeadership', {partitionId}, call)
+      if (await taken.then(Boolean, () => false)) return
+    }
   }
 
   async #enter(

@@ -80,7 +80,8 @@ function goesOn({unended, lastAtMs}: Streak, atMs: number): boolean {
 }
 
 /** Whether the server is to blame for the error. Client errors are not retryable, so they do not count. */
-function isOfServer({errorName, retryable}: CodedError, tookMs: number): boolean {
+function isOfServer({errorName, retryable, facts}: CodedError, tookMs: number): boolean {
   if (errorName === 'TIMEOUT') return tookMs >= patienceMsMin
-  return errorName === 'INTERNAL_ERROR' || (retryable && !ofStates.has(errorName))
+  // No state tells of a repartitioning that has stopped at its last step.
+  return errorName === 'INTERNAL_ERROR' || facts.replaced === true || (retryable && !ofStates.has(errorName))
 }

@@ -142,6 +142,7 @@ export class Services {
       transferLeadership: async (request, signal) => ({
         leader: await replicaFor(partitions, request).transferLeadership(request.to, signal),
       }),
+      takeLeadership: (request) => partitions.maintenance.takeOver(replicaFor(partitions, request)),
       followSpace: async (request) => ({role: await leaderFor(partitions, request).writes.followSpace(request.space)}),
       copyDocuments: (request, signal) => replicaFor(partitions, request).copyDocuments(request, signal),
       takeDocuments: (request) => done(leaderFor(partitions, request).writes.takeDocuments(request)),

@@ -8,7 +8,6 @@ import {identityOf, type Space, type SpaceConfig} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {isDamage} from '../../env/files/sealed-file.js'
 import type {Log} from '../../env/log.js'
-import type {NodePlace} from '../../env/net/introduction.js'
 import type {Pool} from '../../env/tasks/pool.js'
 import {type Membership, membershipOf} from '../../raft/membership.js'
 import {RaftReplica} from '../../raftstore/group/raft-replica.js'
@@ -48,8 +47,8 @@ export interface PartitionHost {
   readonly threadsLost?: (() => number) | undefined
   readonly raft: Pick<RaftHost, 'add' | 'remove' | 'send' | 'tickSchedule' | 'replicatesOneWay'>
   readonly peers: Peers
-  /** The address of a server that has lost its lease, while this one has its own; otherwise null. Absent in tests without metadata. */
-  readonly withoutLease?: (node: NodeId) => NodePlace | null
+  /** Whether a server has lost its lease, while this one has its own. Absent in tests without metadata. */
+  readonly lacksLease?: (node: NodeId) => boolean
   readonly rpc: PsCaller
   /** Returns the members of a partition according to the metadata; none if the partition does not exist there. */
   readonly membersOf: (id: PartitionId) => Promise<readonly NodeId[]>

@@ -4,6 +4,7 @@
  */
 import type {PartitionId} from '../../entity/ids.js'
 import type {QuarantinedData} from '../../entity/report.js'
+import {refused} from '../../errors/coded-error.js'
 import {Scrubber} from '../checkpoint/scrubber.js'
 import {bySpace, clearQuarantine, expired, quarantinedData} from '../recovery/quarantined-data.js'
 import {compareReplicas} from '../recovery/replica-comparison.js'
@@ -69,7 +70,7 @@ export class Maintenance {
       byRoot.set(root, exhausted)
       partition.settings.measured(exhausted)
       if (exhausted) partition.resign('disk or memory is full')
-      else if (partition.isFitToLead) this.#takeOverIfLeaderLacksLease(partition)
+      else this.#takeOverIfLeaderLacksLease(partition)
     }
   }
 
@@ -77,14 +78,20 @@ export class Maintenance {
    * Asks a leader without a lease for its leadership, because masters do not use such a server. The leader cannot decide
    * this itself: it does not know whether the others reach etcd.
    */
-  #takeOverIfLeaderLacksLease({id: partitionId, leadership: {leader}}: PartitionReplica): void {
-    const {nodeId, rpc, env, withoutLease} = this.host
-    const place = leader === null || leader === nodeId ? null : withoutLease?.(leader)
-    if (place == null) return
-    rpc.call(place, 'transferLeadership', {partitionId, to: nodeId}, {timeoutMs: measureMs}).then(
-      () => env.log.info('partition.leader.relieved', {partitionId, from: place.node}),
-      () => {},
-    )
+  #takeOverIfLeaderLacksLease(partition: PartitionReplica): void {
+    const {leader} = partition.leadership
+    if (leader !== null && leader !== this.host.nodeId && this.host.lacksLease?.(leader))
+      this.takeOver(partition).catch(() => {})
+  }
+
+  /** Asks the leader for its leadership. Errors: the leader's; GUARD_FAILED if there is none, or if this replica could not serve at once. */
+  async takeOver({id: partitionId, leadership: {leader}, isFitToLead}: PartitionReplica) {
+    const {nodeId, rpc, env, peers} = this.host
+    const place = leader === null ? null : peers.rpc(leader)
+    if (place === null || !isFitToLead) throw refused(`partition ${partitionId}: node ${nodeId} cannot take over now`)
+    const answer = await rpc.call(place, 'transferLeadership', {partitionId, to: nodeId}, {timeoutMs: measureMs})
+    env.log.info('partition.leader.relieved', {partitionId, from: leader})
+    return answer
   }
 
   /** Checks for deleted files before a report to an operator, and waits at most `checkWaitMs` for the disk. */

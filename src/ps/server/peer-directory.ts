@@ -50,10 +50,10 @@ export class PeerDirectory {
     return server === undefined ? null : {node, host: server.ip, port: server.rpc_port}
   }
 
-  /** The address of a server that has been without a lease for a while; null for any other. */
-  withoutLease(node: NodeId): NodePlace | null {
+  /** Whether the server has been without a lease for a while. */
+  lacksLease(node: NodeId): boolean {
     const isSettled = this.env.clock.nowMs() - this.#leaseEndedAtMs >= returnMs
-    return isSettled && !this.#leased.has(this.repository.keys.server(node)) ? this.rpc(node) : null
+    return isSettled && !this.#leased.has(this.repository.keys.server(node))
   }
 
   async #follow(prefix: string): Promise<void> {
