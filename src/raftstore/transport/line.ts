@@ -54,6 +54,7 @@ export class PeerLine {
   #lastReason: string | null = null
   #failure: LineFailure | null = null
   #openedAtMs = -Infinity
+  #brokeAtMs = -Infinity
   #pause: Timer | null = null
   #isFlushScheduled = false
   #isLossScheduled = false
@@ -73,6 +74,11 @@ export class PeerLine {
   /** When the last connection was opened. */
   get openedAtMs(): number {
     return this.#openedAtMs
+  }
+
+  /** When the last connection broke. */
+  get brokeAtMs(): number {
+    return this.#brokeAtMs
   }
 
   /**
@@ -152,6 +158,7 @@ export class PeerLine {
 
   #disconnected(cause: Error | null): void {
     this.#connection = null
+    this.#brokeAtMs = this.env.clock.nowMs()
     if (this.#closed) return
     this.#reportLoss()
     this.#drop(cause?.message ?? 'the other node closed the connection')

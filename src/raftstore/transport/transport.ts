@@ -51,6 +51,8 @@ const connectTimeoutMs = 1_000
 const inUseMs = 10_000
 /** A connection counts as broken after this time, which covers several attempts at the longest back-off. */
 const brokenMs = 3_000
+/** A connection that delivers nothing is closed within this time. */
+const breaksAgainMs = 15_000
 
 interface Peer extends Readonly<Record<RaftChannel, PeerLine>> {
   sentAtMs: number
@@ -103,7 +105,10 @@ export class RaftTransport {
 
   /** Whether entries and their replies can travel in only one direction between this node and that one. */
   replicatesOneWay(node: NodeId): boolean {
-    const reaches = this.#peers.get(node)?.replicate.failure == null
+    const {heartbeat, replicate} = this.#peers.get(node) ?? {}
+    // Where only large packets are lost, each connection opens and then breaks, while that of the heartbeats lasts.
+    const sinceMs = Math.max(heartbeat?.openedAtMs ?? 0, this.env.clock.nowMs() - breaksAgainMs)
+    const reaches = replicate === undefined || (replicate.failure === null && replicate.brokeAtMs <= sinceMs)
     return reaches !== [...this.#incoming.values()].includes(node)
   }
 

@@ -12,6 +12,7 @@ import {systemEnv} from '../../../src/env/system-env.js'
 import type {RaftMessage} from '../../../src/raft/message.js'
 import {type RaftChannel, RaftTransport, type TransportOptions} from '../../../src/raftstore/transport/transport.js'
 import {decodePacket, encodePacket, type GroupMessage} from '../../../src/raftstore/transport/wire-message.js'
+import {startTcpProxy} from '../../harness/tcp-proxy.js'
 import {until} from '../../harness/until.js'
 
 const env = systemEnv(silentLog)
@@ -137,6 +138,29 @@ describe('messages between two hosts', () => {
       await new Promise((resolve) => setImmediate(resolve))
     }
     await until('every heartbeat has arrived', async () => two.rounds.length === 50)
+  })
+
+  it('travel one way if only the replication connection breaks, even though it opens again', async () => {
+    const known = new Map<number, Addresses>()
+    const [one, two] = [await new Host(1, known).start(), await new Host(2, known).start()]
+    const proxy = await startTcpProxy(`${host}:${two.addresses.replicate.port}`)
+    cleanups.push(() => proxy.stop())
+    known.set(2, {...two.addresses, replicate: {host, port: Number(proxy.endpoint.split(':')[1])}})
+    const arrives = (count = two.received.length) =>
+      until('entries arrive', () => {
+        one.send(2, command(10))
+        return two.received.length > count
+      })
+    one.sendHeartbeat(2, 0)
+    two.send(1, command(10))
+    await until('both have a message', () => one.received.length === 1 && two.received.length === 1)
+    await arrives()
+    expect(one.transport.replicatesOneWay(nodeId(2))).toBe(false)
+    proxy.cut()
+    await until('the loss is reported', () => one.unreachable.length > 0)
+    proxy.resume()
+    await arrives()
+    expect(one.transport.replicatesOneWay(nodeId(2))).toBe(true)
   })
 
   it('to an unreachable node are lost and reported, and arrive again when the node is back at another address', async () => {
