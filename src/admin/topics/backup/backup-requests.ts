@@ -5,6 +5,7 @@
 import {secondText} from '../../../backup/log/log-index.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
+import {withTimeout} from '../../../env/tasks/with-timeout.js'
 import {CodedError, toCodedError, tolerating} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
@@ -16,6 +17,8 @@ import {confirmedTask} from './vearch-tasks.js'
 
 /** How often a request is retried after a master has died. */
 const retriesMax = 5
+/** A connection on which packets were lost may stay silent long after the link is back. */
+const pollTimeoutMs = 15_000
 const pollMs = 500
 const undoneWithinMs = 60_000
 
@@ -125,7 +128,8 @@ export async function carryOutTask(
       task === 'backup'
         ? `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}/progress`
         : `/restore${spacePath(db, space)}/progress`
-    const read = async () => rowOf(task, `${db}/${space}`, (await masters.get(progressPath)).data)
+    const read = async (until: AbortSignal) =>
+      rowOf(task, `${db}/${space}`, (await masters.call('GET', progressPath, undefined, until)).data)
     const {row, error, isInterrupted} = await session
       .withoutDefaultTimeout(() => ended(session, read, onProgress))
       .catch((thrown: unknown) => {
@@ -177,10 +181,21 @@ interface SeenTask {
 }
 
 /** Masters that do not answer for a while do not end the wait: the work may go on without them. */
-async function ended(session: Session, read: () => Promise<SeenTask>, onProgress: OnTaskProgress): Promise<SeenTask> {
+async function ended(
+  session: Session,
+  read: (until: AbortSignal) => Promise<SeenTask>,
+  onProgress: OnTaskProgress,
+): Promise<SeenTask> {
+  const {clock} = session.env
+  let seen = null as SeenTask | null
   for (let shown = ''; ; ) {
     session.signal.throwIfAborted()
-    const seen = await read().catch(tolerating('SERVICE_UNAVAILABLE', null))
+    const silent: SeenTask | null = seen && {...seen, waitsFor: 'the request for its progress: no master responds'}
+    seen = await withTimeout({clock}, pollTimeoutMs, (late) =>
+      read(late).catch((thrown: unknown) =>
+        late.aborted ? silent : tolerating('SERVICE_UNAVAILABLE', silent)(thrown),
+      ),
+    )
     if (seen !== null) {
       const {row, waitsFor} = seen
       const tenths = Math.floor(((row.bytes ?? 0) / (row.ofBytes || 1)) * 10)
@@ -189,7 +204,7 @@ async function ended(session: Session, read: () => Promise<SeenTask>, onProgress
       shown = news
       if (row.status !== 'running') return seen
     }
-    await session.env.clock.sleep(pollMs, session.signal)
+    await clock.sleep(pollMs, session.signal)
   }
 }
 
