@@ -102,7 +102,7 @@ export class Link implements ConnectionEvents {
 
   closed(cause: Error | null): void {
     this.#closed = true
-    const why = cause?.message ?? 'the server closed the connection'
+    const why = cause === null ? 'the server closed the connection' : toCodedError(cause).detail
     for (const call of this.#calls.values()) call.reject(lost(this.address, why))
     this.onClosed(this)
   }
