@@ -1,7 +1,11 @@
 import type {Env} from '../env/env.js'
 
-/** `signal` ends the calls to a bucket that have none of their own. */
-export type StoreEnv = Pick<Env, 'disk' | 'clock' | 'random'> & {readonly signal?: AbortSignal}
+export interface StoreEnv extends Pick<Env, 'disk' | 'clock' | 'random'> {
+  /** Ends the calls to a bucket that have none of their own. */
+  readonly signal?: AbortSignal
+  /** A client waits, so a bucket that has never answered is given up, and named, within that client's minute. */
+  readonly isAwaited?: boolean
+}
 
 /**
  * Errors of all calls: SERVICE_UNAVAILABLE, retryable, if the storage does not answer; PARAM_ERROR if it refuses, or if

@@ -37,8 +37,8 @@ const foreignAttemptsMax = 3
 const pauses = {firstMs: 200, mostMs: 5_000}
 /** The time until the first byte of an answer, and between two parts of it. */
 const silenceMaxMs = 60_000
-/** A storage that has never answered gets less time, so that its name is in the error before a command times out. */
-const firstContact = {silenceMaxMs: 15_000, attemptsMax: 2}
+/** See `isAwaited`. */
+const firstContact = {silenceMaxMs: 25_000, attemptsMax: 2}
 const silenceCodes = ['UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT']
 /** Far more than any object of a backup has. */
 const answerBytesMax = 128 * 1024 * 1024
@@ -51,7 +51,7 @@ export class S3Store implements ObjectStore {
   #route: S3Route
   /** Those of the last request. */
   #credentials: S3Credentials
-  #hasAnswered = false
+  #isFirstContact: boolean
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
   constructor(
@@ -61,6 +61,7 @@ export class S3Store implements ObjectStore {
   ) {
     this.#route = s3Route(storage)
     this.#credentials = storage
+    this.#isFirstContact = env.isAwaited === true
   }
 
   get place(): string {
@@ -161,7 +162,7 @@ export class S3Store implements ObjectStore {
       if (thrown instanceof CodedError) throw thrown
       const error = this.#errorOf(call, thrown)
       const attempts = thrown instanceof ForeignAnswer ? foreignAttemptsMax : error.retryable ? attemptsMax : 1
-      const isSilent = !this.#hasAnswered && silenceCodes.includes(Object(thrown).code)
+      const isSilent = this.#isFirstContact && silenceCodes.includes(Object(thrown).code)
       if (attempt >= (isSilent ? firstContact.attemptsMax : attempts)) throw error
     }
     return new BackOff(this.env, pauses).repeat(() => this.#follow(call, signal).then(understand), failed, signal)
@@ -205,10 +206,10 @@ export class S3Store implements ObjectStore {
       headers: Object.fromEntries(headers),
       ...(content === undefined ? {} : {body: content}),
       ...(signal === undefined ? {} : {signal}),
-      headersTimeout: this.#hasAnswered || content !== undefined ? silenceMaxMs : firstContact.silenceMaxMs,
+      headersTimeout: this.#isFirstContact ? firstContact.silenceMaxMs : silenceMaxMs,
       bodyTimeout: silenceMaxMs,
     })
-    this.#hasAnswered = true
+    this.#isFirstContact = false
     const chunks: Uint8Array[] = []
     let bytes = 0
     // This throws if the body ends before the length that was announced.

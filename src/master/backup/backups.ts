@@ -57,7 +57,7 @@ export class Backups {
     const db = await findDb(this.dependencies, dbName, call)
     const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
     requireCreated(space)
-    const store = this.#storeFor(request.storage, call)
+    const store = openObjectStore(request.storage, {...this.env, signal: call.signal, isAwaited: true})
     const source = {cluster: this.cluster, db: db.value.name, space: space.name}
     const name = {...source, version: await this.#newVersion(store, source, request.version)}
     const subject = {
@@ -84,9 +84,11 @@ export class Backups {
         space: stored,
         partitions,
       }
-      await task.assertClaimed(own)
-      const write = () => writeBackup(openObjectStore(request.storage, this.env), name, backup, own.signal)
-      await persistently(this.dependencies, {what: 'the storage', waits: task.waits}, own, write)
+      await persistently(this.dependencies, {what: 'the storage', waits: task.waits}, own, async () => {
+        await task.assertClaimed(own)
+        // This store has no signal: an abandoned write of the record could take effect after the claim has ended.
+        await writeBackup(openObjectStore(request.storage, this.env), name, backup, own.signal)
+      })
       // If the claim was lost, a deletion may have removed blocks after this backup had found them present.
       await task.assertClaimed(own)
     })
@@ -129,14 +131,6 @@ export class Backups {
     })
   }
 
-  /**
-   * Its requests end with the call, so a storage that hangs does not delay a cancellation. Not for deletions and the record
-   * of a backup: these must not take effect after their claim has ended.
-   */
-  #storeFor(storage: BackupStorage, {signal}: Call): ObjectStore {
-    return openObjectStore(storage, {...this.env, signal})
-  }
-
   async #newVersion(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined): Promise<string> {
     const isThere = async (version: string) => (await readBackup(store, {...source, version})) !== null
     if (wanted !== undefined) {
@@ -161,7 +155,7 @@ export class Backups {
     const {storage, isFull, bytesPerSecond} = request
     const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
     const asked = {storage, source, mark: schemaKey(name), isFull, ...rate}
-    const blocks = blocksIn(this.#storeFor(storage, call), name)
+    const blocks = blocksIn(openObjectStore(storage, {...this.env, signal: call.signal}), name)
     for (let round = 1; round <= roundsMax; round++) {
       const space = await this.#current(begun, call)
       const hasOtherPartitions = async () => slotsIn(await this.#current(begun, call)) !== slotsIn(space)
