@@ -68,8 +68,11 @@ test('a router that is cut off from etcd is reported', async () => {
   const pattern = /^DEGRADED\n.*- router \S+ runs, but does not reach etcd/s
   const {code} = await under.operator.names('a router does not reach etcd', ['health', '--explain'], pattern)
   expect(code).toBe(10)
-  const {stderr} = await under.operator.run('space', 'delete', 'db/items', '--yes')
-  expect(stderr).toMatch(/router \S+ is not registered: .* ignores this change/)
+  const deletion = await under.operator.run('space', 'delete', 'db/items', '--yes')
+  expect(deletion).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/router \S+ is not registered: .* ignores this/),
+  })
   proxy.resume()
   await under.operator.isHealthyAfter('reaching etcd again')
 })

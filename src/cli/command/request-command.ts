@@ -2,6 +2,7 @@ import {changedMeanwhile} from '../../admin/session/changes/proposal.js'
 import type {MasterRequest, RequestRow} from '../../admin/topics/entities/master-request.js'
 import type {SpaceRow} from '../../admin/topics/entities/space-row.js'
 import {stringifyJson} from '../../entity/json.js'
+import {notify} from '../output/output.js'
 import {fieldColumns, shown, viewOf, wideColumns} from '../output/view.js'
 import type {Parameters} from '../parameters/usual-line.js'
 import {BaseCommand} from './base-command.js'
@@ -18,11 +19,22 @@ export abstract class RequestCommand<C extends Parameters> extends BaseCommand<C
    * something else by then. Errors: GUARD_FAILED if they differ.
    */
   protected async askAfterReading(make: () => Promise<readonly MasterRequest[]>) {
-    const {requestPlan, sendRequests} = await import('../../admin/topics/entities/master-request.js')
+    const {requestPlan, routersThatMayMiss, sendRequests} = await import(
+      '../../admin/topics/entities/master-request.js'
+    )
     const requests = await make()
     return this.carryOut(requestPlan(requests), async (writer) => {
       if (stringifyJson(await make()) !== stringifyJson(requests)) throw changedMeanwhile()
-      return shown(await sendRequests(this.session, writer, requests), requestView)
+      // Asked first, because the requests may change the password of this user.
+      const routers = await routersThatMayMiss(this.session, requests)
+      const sent = await sendRequests(this.session, writer, requests)
+      const {say, warning} = this.words
+      // Not a warning of the result: a router that has crashed must not change the exit code of every command.
+      for (const router of routers)
+        notify(
+          `${warning}: ${say`router ${router} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget`}`,
+        )
+      return shown(sent, requestView)
     })
   }
 

@@ -265,6 +265,7 @@ function clusterRoutes({dependencies, servers, failServers, members, reconciler}
     user('GET', '/servers', 404, ({query}, context) => servers.list(read.ids(query.ids), context)),
     user('GET', '/servers/unreached', 500, () => unreachedServers(dependencies.view, dependencies.ps)),
     user('GET', '/routers', 404, (_, context) => servers.routers(context)),
+    user('GET', '/routers/unregistered', 500, (_, context) => servers.unregisteredRouters(context)),
     user('GET', '/partitions', 404, (_, context) => StreamedData.of(servers.partitions(context))),
     user('GET', '/cluster/stats', 500, (_, context) => servers.stats(context)),
     user('GET', '/cluster/health', 500, ({query}, context) => {

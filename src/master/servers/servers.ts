@@ -85,7 +85,14 @@ export class Servers {
   /** The IPs of the routers, as in Vearch, which has one on each machine. */
   async routers(call: Call): Promise<string[]> {
     const addresses = await routerAddresses(this.dependencies, call)
-    return [...new Set(addresses.map((address) => address.split(':')[0] ?? ''))]
+    return [...new Set(addresses.map((address) => address.replace(/:\d+$/, '')))]
+  }
+
+  /** The addresses of the routers that were started and not stopped, and have no lease. */
+  async unregisteredRouters({signal}: Call): Promise<string[]> {
+    const {store, routers, keys} = this.dependencies.view
+    const {kvs} = await store.range(keys.startedRouterPrefix, {signal})
+    return kvs.map(({key}) => key.slice(keys.startedRouterPrefix.length)).filter((address) => !routers.has(address))
   }
 }
 

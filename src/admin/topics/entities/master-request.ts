@@ -5,6 +5,7 @@
 
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
+import {withTimeout} from '../../../env/tasks/with-timeout.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -77,8 +78,7 @@ export async function sendRequests(
 ): Promise<Listing<RequestRow>> {
   const masters = await session.masters()
   const rows: RequestRow[] = []
-  const revokes = requests.some(({method}) => method === 'PUT' || method === 'DELETE')
-  const warnings = revokes ? await unregisteredRouters(session) : []
+  const warnings: Text[] = []
   for (const request of requests) {
     const {action, step, method, path, body, loses = [], changesStepwise} = request
     const before = await recordsAt(session, loses)
@@ -101,18 +101,16 @@ export async function sendRequests(
   return {rows, source: null, warnings}
 }
 
-/** Warns of routers that may go on accepting a deleted account, or writing to a deleted space. */
-async function unregisteredRouters(session: Session): Promise<Text[]> {
-  const meta = await session.readingAt(null)
-  const warnings: Text[] = []
-  for await (const {key} of meta.scan(meta.keys.startedRouterPrefix, {keysOnly: true})) {
-    const address = key.slice(meta.keys.startedRouterPrefix.length)
-    if ((await meta.get(meta.keys.router(address))) !== null) continue
-    warnings.push(
-      sentence`router ${address} is not registered: if it runs, it does not reach etcd and ignores this change until it does; see vearchctl doctor VC138`,
-    )
-  }
-  return warnings
+/**
+ * The routers without a lease, if the requests replace or delete something that such a router may go on using, like an
+ * account. None if the master does not tell: only this program does, and only to `root`.
+ */
+export async function routersThatMayMiss(session: Session, requests: readonly MasterRequest[]): Promise<string[]> {
+  if (requests.every(({method, path}) => method === 'POST' || path.startsWith('/backup/'))) return []
+  const ask = async (late: AbortSignal) =>
+    (await session.masters()).call('GET', '/routers/unregistered', undefined, late)
+  const {data} = await withTimeout(session.env, 1_000, ask).catch(() => ({data: null}))
+  return Array.isArray(data) ? data.map(String) : []
 }
 
 /** Masters of earlier versions know neither the routes nor the fields of later features. */
