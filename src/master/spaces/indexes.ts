@@ -7,8 +7,9 @@
  */
 
 import {type FieldSpec, type IndexSpec, isNormalised} from '../../entity/field.js'
-import type {NodeId, PartitionId} from '../../entity/ids.js'
+import type {NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import {indexesFault, isCosine, mergedIndexes, withoutIndex} from '../../entity/index-rules.js'
+import type {Partition} from '../../entity/partition.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {isSameSpace, type Space} from '../../entity/space.js'
 import {spaceProperties} from '../../entity/space-request.js'
@@ -17,12 +18,13 @@ import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findSpace, ownCall} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
 import {
+  type CallOutcome,
   callLeader,
   callServer,
   everyReplica,
-  firstFailure,
   onEach,
   reportTimeoutMs,
+  requireValues,
 } from '../servers/partition-servers.js'
 import {requireServersFor, serversOf} from '../servers/server-abilities.js'
 import type {Background} from '../tasks/background.js'
@@ -65,6 +67,9 @@ const cosineIsFixed =
   'Cosine needs normalised vectors, and this field has others; add a field with Cosine, and write its vectors'
 
 export class Indexes {
+  /** The partitions that the last revert of each space has not reached. */
+  readonly #unreverted = new Map<SpaceId, Set<PartitionId>>()
+
   constructor(
     private readonly dependencies: Dependencies,
     private readonly background: Background,
@@ -114,8 +119,7 @@ export class Indexes {
       if (sent !== undefined && !isSameSpace(sent.before, stored.value))
         throw new CodedError('META_REFUSED', `space:[${spaceName}] was replaced by another one`, {retryable: true})
       sent = {before: stored.value, change}
-      const failure = await this.#applyToPartitions(change, call)
-      if (failure !== null) throw failure
+      requireValues(await this.#applyTo(change.after.partitions, change, call))
       return replacing(stored, change.after)
     }
     return amend(this.dependencies.repository.store, call, attempt).catch(async (thrown: unknown) => {
@@ -124,22 +128,27 @@ export class Indexes {
     })
   }
 
-  /** The first attempt precedes the answer. It is repeated in the background for a partition that is not reached. */
+  /** The first attempt precedes the answer. It is repeated in the background for the partitions that it has not reached. */
   async #revertOrRepeat(before: Space, change: Change): Promise<void> {
+    const left = new Set(before.partitions.map(({id}) => id))
+    // Every revert sends the whole record, so this one makes an earlier one needless.
+    this.#unreverted.get(before.id)?.clear()
+    this.#unreverted.set(before.id, left)
+    const revert = (signal: AbortSignal) => this.#revert(before, change, left, signal)
     const what = `the indexes of space ${before.name}`
-    await this.#revert(before, change, new AbortController().signal).catch(() =>
+    await revert(new AbortController().signal).catch(() =>
       this.background.run(what, repeatTimeoutMs, (call) =>
-        persistently(this.dependencies, {what, waits: () => {}}, call, () => this.#revert(before, change, call.signal)),
+        persistently(this.dependencies, {what, waits: () => {}}, call, () => revert(call.signal)),
       ),
     )
   }
 
-  /** Has its own timeout, because the request may have timed out already. */
-  async #revert(before: Space, {add, remove}: Change, signal: AbortSignal): Promise<void> {
+  /** Removes the partitions that it reaches from `left`. Has its own timeout, because the request may have timed out already. */
+  async #revert(before: Space, {add, remove}: Change, left: Set<PartitionId>, signal: AbortSignal): Promise<void> {
     const {repository, clock} = this.dependencies
     const call = ownCall(clock, signal, revertTimeoutMs)
-    let failure = null as CodedError | null
-    await amend(repository.store, call, async () => {
+    let outcomes: readonly (CallOutcome<unknown> & {readonly item: Partition})[] = []
+    const isDeleted = await amend(repository.store, call, async () => {
       const stored = await repository.space(before.db_id, before.id, call)
       // A space that was deleted meanwhile may be undeleted.
       const after = stored?.value ?? before
@@ -148,18 +157,19 @@ export class Indexes {
         add: remove.flatMap((index) => listed(index) ?? []),
         remove: add.filter((index) => !listed(index)),
       }
-      failure = await this.#applyToPartitions({after, ...inverse}, call)
-      return stored === null ? {transaction: null, result: after} : replacing(stored, after)
+      const due = after.partitions.filter(({id}) => left.has(id))
+      outcomes = await this.#applyTo(due, {after, ...inverse}, call)
+      return {transaction: stored && replacing(stored, after).transaction, result: stored === null}
     })
-    if (failure !== null) throw failure
+    for (const {ok, item} of outcomes) if (ok) left.delete(item.id)
+    if (!isDeleted) requireValues(outcomes)
   }
 
-  async #applyToPartitions({after, add, remove}: Change, call: Call): Promise<CodedError | null> {
-    const outcomes = await onEach(after.partitions, (partition) => {
+  #applyTo(partitions: readonly Partition[], {after, add, remove}: Change, call: Call) {
+    return onEach(partitions, (partition) => {
       const request = {partitionId: partition.id, space: after, add, remove: remove.map(({name}) => name)}
       return callLeader(this.dependencies, partition, 'changeIndexes', request, call)
     })
-    return firstFailure(outcomes)
   }
 
   async #buildState(space: Space, call: Call): Promise<PartitionBuildState[]> {

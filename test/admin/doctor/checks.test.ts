@@ -53,15 +53,6 @@ const config = (text: string): Change => {
   }
 }
 
-/** The space lists an index that partition 1 lacks. */
-const withoutIndex = (more: object): Change => {
-  return (cluster) => {
-    const field = {name: 'v', type: 'vector', dimension: 4, index: {name: 'gamma', type: 'FLAT'}}
-    cluster.editSpace({fields: [field], ...more})
-    cluster.changeInfo(1, 1, {index_build_state: {}})
-  }
-}
-
 const withTls = 'signkey = "own"\n[tls]\ncert_file = "/c.pem"\nkey_file = "/k.pem"\nca_file = "/ca.pem"'
 
 const silentMember = {memberErrors: [{id: '77', errors: ['refused'], endpoint: '10.0.0.9:2370', isSilent: true}]}
@@ -793,12 +784,12 @@ const rows: readonly Row[] = [
   [
     'an index that a partition has dropped alone',
     'VC124',
-    withoutIndex({}),
+    (cluster) => {
+      cluster.editSpace({indexes: [{name: 'gamma', type: 'FLAT', field_name: 'v'}]})
+      cluster.changeInfo(1, 1, {index_build_state: {}})
+    },
     ['partition 1'],
-    [
-      'that of a field which it has not heard of',
-      withoutIndex({field_changes: {version: 1, added: {v: 1}, dropped_vectors: {}}}),
-    ],
+    nothing,
   ],
   [
     'many documents without an index',

@@ -1,15 +1,14 @@
-import {indexesOf} from '../../../engine/space-indexes.js'
 import type {PartitionInfo} from '../../../entity/report.js'
 import {texts} from '../../messages/message.js'
 import {areRecordsOld} from '../../snapshot/cluster-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {running} from '../../snapshot/replica-facts.js'
-import {degradation, doctorCheck, evidence, ofPartition} from '../finding.js'
+import {doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC124: 'node {node}: index build failed for {indexes}',
   'VC124.dropped':
-    'node {node} lacks the index {index}, whose drop was left half done: drop it again, and add it if you need it',
+    'node {node} lacks the index {index}: a change is under way, or a drop was left half done and has to be repeated',
   'VC124.unbuilt': 'node {node}: {docs} documents without an index; every search scans all of them',
 })
 
@@ -24,7 +23,6 @@ export const vc124 = doctorCheck({
   explanation:
     'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.',
   needs: ['nodes'],
-  isInHealth: true,
   restsOnAnswers: true,
   *check(snapshot) {
     for (const observed of snapshot.partitions.values()) {
@@ -40,7 +38,7 @@ export const vc124 = doctorCheck({
         const index = isComparable ? droppedIndex(observed, info) : undefined
         if (index !== undefined) {
           const message = say('VC124.dropped', {node, index})
-          yield {...about, message, evidence: [evidence(source, {missing: index})], health: degradation(message)}
+          yield {...about, message, evidence: [evidence(source, {missing: index})]}
           continue
         }
         if (info.index_status !== 0 || info.doc_num < documentsMin) continue
@@ -52,9 +50,8 @@ export const vc124 = doctorCheck({
   },
 })
 
-/** An index that the space lists and the replica lacks. That of an added field comes with the next call of a router. */
+/** The name of an index that the space lists and the replica lacks. */
 function droppedIndex({listing}: ObservedPartition, {index_build_state: states, catching_up}: PartitionInfo) {
-  if (listing === null || states === undefined || catching_up) return undefined
-  const isAdded = (field: string) => listing.space.value.field_changes?.added[field] !== undefined
-  return indexesOf(listing.space.value).find(({name, fields}) => !(name in states) && !fields.some(isAdded))?.name
+  if (states === undefined || catching_up) return undefined
+  return listing?.space.value.indexes?.find(({name}) => name && !(name in states))?.name
 }
