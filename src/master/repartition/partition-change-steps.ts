@@ -275,8 +275,10 @@ export class PartitionChangeSteps {
 
   /** A leader that only this master cannot reach would stay in office, and keep a sealed space from serving. */
   async #replaceLeader({id: partitionId, replicas = []}: Partition, call: Call): Promise<void> {
-    const record = this.dependencies.view.partitions.get(partitionId)
-    for (const node of (record?.replicas ?? replicas).filter((one) => one !== record?.leader_name)) {
+    const {partitions, servers} = this.dependencies.view
+    const record = partitions.get(partitionId)
+    for (const node of record?.replicas ?? replicas) {
+      if (node === record?.leader_name || !servers.has(node)) continue
       const taken = callServer(this.dependencies, node, 'takeLeadership', {partitionId}, call)
       if (await taken.then(Boolean, () => false)) return
     }
