@@ -21,6 +21,8 @@ export class Peer {
   #dialing: Promise<Link> | null = null
   #failures = 0
   #lastFailure: CodedError | null = null
+  /** How long the attempt of `#lastFailure` took. */
+  #failedAfterMs = 0
   #retryAtMs = 0
   #closed = false
 
@@ -64,6 +66,7 @@ export class Peer {
   async #connect(): Promise<Link> {
     const {clock, random} = this.env
     if (this.#lastFailure !== null && clock.nowMs() < this.#retryAtMs) throw this.#lastFailure
+    const startMs = clock.nowMs()
     try {
       const link = await Link.open(this.env, this.address, this.options, (closed) => {
         if (this.#link === closed) this.#link = null
@@ -78,18 +81,19 @@ export class Peer {
       return link
     } catch (thrown) {
       this.#lastFailure = toCodedError(thrown)
+      this.#failedAfterMs = clock.nowMs() - startMs
       this.#retryAtMs = clock.nowMs() + redialPauseMs(this.#failures++, random)
       throw this.#lastFailure
     }
   }
 
   /**
-   * Waits for a connection, but no longer than the call itself may take. A ping may be shorter than an attempt to
-   * connect, and then gives the reason why the last one failed.
+   * Waits for a connection, but no longer than the call itself may take. A ping that is shorter than the last failed
+   * attempt would never see one end, so it gives the reason of that one.
    */
   #whileWaiting(link: Promise<Link>, method: string, {timeoutMs, signal}: PsCallOptions): Promise<Link> {
     return new Promise((resolve, reject) => {
-      const earlier = method === 'ping' ? this.#lastFailure : null
+      const earlier = method === 'ping' && this.#failedAfterMs > timeoutMs ? this.#lastFailure : null
       const timer = this.env.clock.after(timeoutMs, () => reject(earlier ?? timedOut(method, timeoutMs, 'rejected')))
       const onAbort = (): void => reject(canceled(method, 'rejected', signal?.reason))
       signal?.addEventListener('abort', onAbort, {once: true})
