@@ -7,6 +7,11 @@ export interface MetricFamily {
   readonly labels?: readonly string[]
 }
 
+/** A metric that each replica has. */
+function ofReplica<Type extends MetricFamily['type']>(type: Type, help: string) {
+  return {type, help, labels: ['node', 'partition', 'db', 'space']} as const
+}
+
 export const families = {
   vearch_http_request_duration_seconds: {
     type: 'histogram',
@@ -18,67 +23,34 @@ export const families = {
     help: 'Duration of calls for documents at a partition server, one for each partition of a request.',
     labels: ['node', 'method', 'outcome'],
   },
-  vearch_partition_documents: {
-    type: 'gauge',
-    help: 'Documents in a replica.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_partition_indexed_documents: {
-    type: 'gauge',
-    help: 'Documents that the least advanced vector index of a replica covers.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_partition_size_bytes: {
-    type: 'gauge',
-    help: 'Bytes of the engine of a replica on disk.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_partition_is_leader: {
-    type: 'gauge',
-    help: '1 if the replica leads its partition, otherwise 0.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_partition_has_leader: {
-    type: 'gauge',
-    help: '1 if the replica knows the leader of its partition, otherwise 0.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_partition_is_catching_up: {
-    type: 'gauge',
-    help: '1 while the replica answers no reads because it may lack acknowledged writes, otherwise 0.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_partition_refuses_writes: {
-    type: 'gauge',
-    help: '1 if a leader refuses writes, because disk or memory is full or an operator closed the partition, otherwise 0.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_searches_total: {
-    type: 'counter',
-    help: 'Searches that a replica has answered.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_search_engine_seconds_total: {
-    type: 'counter',
-    help: 'Time that the engine took for the searches of a replica, with their wait for it.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_search_candidates_total: {
-    type: 'counter',
-    help: 'Documents among which the index chose the hits of searches; none for a full scan. More for each search mean a better recall.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_raft_term: {type: 'gauge', help: 'Raft term of a replica.', labels: ['node', 'partition', 'db', 'space']},
-  vearch_raft_commit_index: {
-    type: 'gauge',
-    help: 'Last log entry that a replica knows to be committed.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
-  vearch_raft_applied_index: {
-    type: 'gauge',
-    help: 'Last log entry that a replica has applied.',
-    labels: ['node', 'partition', 'db', 'space'],
-  },
+  vearch_partition_documents: ofReplica('gauge', 'Documents in a replica.'),
+  vearch_partition_indexed_documents: ofReplica(
+    'gauge',
+    'Documents that the least advanced vector index of a replica covers.',
+  ),
+  vearch_partition_size_bytes: ofReplica('gauge', 'Bytes of the engine of a replica on disk.'),
+  vearch_partition_is_leader: ofReplica('gauge', '1 if the replica leads its partition, otherwise 0.'),
+  vearch_partition_has_leader: ofReplica('gauge', '1 if the replica knows the leader of its partition, otherwise 0.'),
+  vearch_partition_is_catching_up: ofReplica(
+    'gauge',
+    '1 while the replica answers no reads because it may lack acknowledged writes, otherwise 0.',
+  ),
+  vearch_partition_refuses_writes: ofReplica(
+    'gauge',
+    '1 if a leader refuses writes, because disk or memory is full or an operator closed the partition, otherwise 0.',
+  ),
+  vearch_searches_total: ofReplica('counter', 'Searches that a replica has answered.'),
+  vearch_search_engine_seconds_total: ofReplica(
+    'counter',
+    'Time that the engine took for the searches of a replica, with their wait for it.',
+  ),
+  vearch_search_candidates_total: ofReplica(
+    'counter',
+    'Documents among which the index chose the hits of searches; none for a full scan. More for each search mean a better recall.',
+  ),
+  vearch_raft_term: ofReplica('gauge', 'Raft term of a replica.'),
+  vearch_raft_commit_index: ofReplica('gauge', 'Last log entry that a replica knows to be committed.'),
+  vearch_raft_applied_index: ofReplica('gauge', 'Last log entry that a replica has applied.'),
   vearch_raft_member_lag_entries: {
     type: 'gauge',
     help: 'Log entries that another member lacks; reported by the leader.',
@@ -92,12 +64,10 @@ export const families = {
   vearch_engine_crashes_total: {
     type: 'counter',
     help: 'Threads of the engine that have crashed or hung.',
-    labels: [],
   },
   vearch_engine_resident_memory_bytes: {
     type: 'gauge',
     help: 'Memory of the vector and text indexes, and of the builds of vector indexes. It is part of the memory of the process.',
-    labels: [],
   },
   vearch_quarantined_bytes: {type: 'gauge', help: 'Bytes in quarantine at a partition server.', labels: ['node']},
   vearch_scrub_faults: {
@@ -147,7 +117,7 @@ export const families = {
   },
   vearch_routers: {type: 'gauge', help: 'Registered routers; seen by each master.'},
   vearch_databases: {type: 'gauge', help: 'Databases.'},
-  vearch_deletions: {type: 'gauge', help: 'Deleted spaces and date ranges that can be undeleted.', labels: []},
+  vearch_deletions: {type: 'gauge', help: 'Deleted spaces and date ranges that can be undeleted.'},
   vearch_deletion_cut_short: {
     type: 'gauge',
     help: '1 if a full disk has ended a grace period that would still last, otherwise 0.',
