@@ -84,21 +84,10 @@ export class GetService {
    * `next`, it is the first document after the docid, which makes a cursor for reading a whole partition.
    */
   async getByDocid(request: GetRequest, partition: PartitionId, next: boolean): Promise<QueryReply> {
-    const {space, ids, projection, loadBalance, context} = request
+    const {ids} = request
     const docids = ids.map((id) => readDocid(id, next))
     const valid = docids.filter((docid) => typeof docid === 'number')
-    const leader = loadBalance === 'leader'
-    const found = await this.#byDocid(
-      () =>
-        this.scatter.read(
-          space,
-          partition,
-          'getByDocid',
-          (partitionId, atLeast) => ({partitionId, docids: valid, next, projection, leader, atLeast}),
-          {loadBalance, context},
-        ),
-      valid.length,
-    )
+    const found = valid.length === 0 ? [] : await this.#byDocid(request, partition, valid, next)
     const answers = found[Symbol.iterator]()
     const elements = ids.map((id, index) => {
       const docid = docids[index]
@@ -118,17 +107,27 @@ export class GetService {
   }
 
   async #byDocid(
-    ask: () => Promise<{documents: readonly StoredDocument[]; found: readonly boolean[]}>,
-    count: number,
+    {space, projection, loadBalance, context}: GetRequest,
+    partition: PartitionId,
+    docids: readonly number[],
+    next: boolean,
   ): Promise<readonly (StoredDocument | CodedError | null)[]> {
-    if (count === 0) return []
+    const leader = loadBalance === 'leader'
+    const ask = (partitionId: PartitionId, atLeast: number) => ({
+      partitionId,
+      docids,
+      next,
+      projection,
+      leader,
+      atLeast,
+    })
     try {
-      const {documents, found} = await ask()
+      const {documents, found} = await this.scatter.read(space, partition, 'getByDocid', ask, {loadBalance, context})
       const hits = documents[Symbol.iterator]()
       return found.map((isHit) => (isHit ? (hits.next().value ?? null) : null))
     } catch (thrown) {
       if (!(thrown instanceof CodedError) || isReplaced(thrown) || isAnswerTooLarge(thrown)) throw thrown
-      return Array.from({length: count}, () => thrown)
+      return docids.map(() => thrown)
     }
   }
 
