@@ -7,7 +7,7 @@ import {CodedError, paramError, refused} from '../../errors/coded-error.js'
 import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
-import {type AntiAffinity, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
+import {type AntiAffinity, eligibilityIn, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
 import type {ReplicaChanges} from './replica-changes.js'
 import type {WantedChange} from './replica-guards.js'
 import {withOtherReplicaCount} from './space-replicas.js'
@@ -39,16 +39,12 @@ export class ReplicaNumbers {
   #additions(space: Space, db: Db, goal: number): WantedChange[] {
     const {view} = this.dependencies
     const load = replicasPerServer(view)
+    const pool = eligibilityIn(view, db, space.resource_name)
+    const labelOf = labelsOf(view, this.antiAffinity)
     return space.partitions
       .filter(({replicas = []}) => replicas.length < goal)
       .map(({id, replicas: holders = []}) => {
-        const add = placeOne([...view.servers.values()], load, {
-          resourceName: space.resource_name,
-          dbServers: db.ps ?? [],
-          cordoned: view.cordoned,
-          holders,
-          labelOf: labelsOf(view, this.antiAffinity),
-        })
+        const add = placeOne([...view.servers.values()], load, {...pool, holders, labelOf})
         if (add === null) {
           const detail = `no server can take one more replica of partition:[${id}], need ${goal} replicas`
           throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true, hint: 'Start more servers.'})

@@ -6,7 +6,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import type {HighestIds} from '../../meta/highest-ids.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import {askServers} from '../sequences.js'
-import {type AntiAffinity, eligibleServers, place, replicasPerServer} from './placement.js'
+import {type AntiAffinity, eligibilityIn, eligibleServers, place, replicasPerServer} from './placement.js'
 
 export interface LiveCandidates {
   /** The eligible servers that answer. */
@@ -28,11 +28,7 @@ export async function liveCandidates(
   call: Call,
 ): Promise<LiveCandidates> {
   const {answered, highest: held} = await askServers(dependencies, call)
-  const servers = eligibleServers(answered, {
-    resourceName: wanted.resource_name,
-    dbServers: db.ps ?? [],
-    cordoned: dependencies.view.cordoned,
-  })
+  const servers = eligibleServers(answered, eligibilityIn(dependencies.view, db, wanted.resource_name))
   if (servers.length < wanted.replica_num) throw notEnough(wanted, servers.length)
   return {servers, held}
 }
@@ -44,16 +40,9 @@ export function assignNodes(
   servers: readonly Server[],
   wanted: Wanted & {readonly partitions: number; readonly rotation: number; readonly antiAffinity: AntiAffinity},
 ): readonly (readonly NodeId[])[] {
-  const {partitions, replica_num: replicas, resource_name: resourceName, rotation, antiAffinity} = wanted
-  const placement = place(servers, replicasPerServer(view), {
-    partitions,
-    replicas,
-    resourceName,
-    dbServers: db.ps ?? [],
-    cordoned: view.cordoned,
-    antiAffinity,
-    rotation,
-  })
+  const {partitions, replica_num: replicas, rotation, antiAffinity} = wanted
+  const pool = eligibilityIn(view, db, wanted.resource_name)
+  const placement = place(servers, replicasPerServer(view), {...pool, partitions, replicas, antiAffinity, rotation})
   if (!placement.placed) throw notEnough(wanted, placement.available, placement.reason)
   return placement.assignment
 }

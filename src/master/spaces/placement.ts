@@ -6,6 +6,8 @@
  * share a server or, if an anti-affinity strategy is set, a host, rack or zone. Servers with equal load are ordered by a
  * rotation, so that parallel masters and successive spaces do not all begin with the same server.
  */
+
+import type {Db} from '../../entity/db.js'
 import type {NodeId} from '../../entity/ids.js'
 import {tally} from '../../entity/maps.js'
 import {everyPartition} from '../../entity/partition-change.js'
@@ -147,7 +149,12 @@ function labelOf(server: Server, strategy: AntiAffinity): string {
   return [undefined, server.host_ip, server.host_rack, server.host_zone][strategy] ?? ''
 }
 
+/** Which servers may take a replica of a space that has this database and resource name. */
+export function eligibilityIn(view: Pick<LiveView, 'cordoned'>, db: Db | undefined, resourceName: string): Eligibility {
+  return {resourceName, dbServers: db?.ps ?? [], cordoned: view.cordoned}
+}
+
 /** Which servers may take a replica of a space that exists. */
-export function eligibilityOf({dbs, cordoned}: Pick<LiveView, 'dbs' | 'cordoned'>, space: Space): Eligibility {
-  return {resourceName: space.resource_name, dbServers: dbs.get(space.db_id)?.ps ?? [], cordoned}
+export function eligibilityOf(view: Pick<LiveView, 'dbs' | 'cordoned'>, space: Space): Eligibility {
+  return eligibilityIn(view, view.dbs.get(space.db_id), space.resource_name)
 }
