@@ -13,7 +13,7 @@ import {everyPartition} from '../../entity/partition-change.js'
 import type {PendingPartition, Removal} from '../../entity/removal.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {Space} from '../../entity/space.js'
-
+import type {Keys} from '../../meta/keys.js'
 import {decodeRecord, putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {KeyValue, Operation} from '../../meta/store.js'
 import {amend, asRead, type ConditionalWrite, replacing} from '../amend.js'
@@ -111,11 +111,7 @@ export class SpaceRemoval {
     const stored = await repository.record<Removal>(keys.removal(id), {signal: call.signal})
     if (stored === null) return
     const {pending, name} = stored.value
-    for (let from = 0; from < pending.length; from += partitionsPerTransaction) {
-      const page = pending.slice(from, from + partitionsPerTransaction)
-      const gone = page.flatMap(({partition}) => [keys.partition(partition), keys.replicaChange(partition)])
-      await this.#deleteRecords(id, gone, call)
-    }
+    for (const gone of partitionKeyPages(keys, pending)) await this.#deleteRecords(id, gone, call)
     const done = await this.#deleteReplicas(stored.value, call)
     const left = await amend(store, {signal: call.signal}, async () => {
       const current = await repository.record<Removal>(keys.removal(id), {signal: call.signal})
@@ -245,4 +241,12 @@ function spaceNamedIn({value}: KeyValue): SpaceId | undefined {
 
 function replicaKey(partition: PartitionId, node: NodeId): string {
   return `${partition}@${node}`
+}
+
+/** The keys of the records that these partitions have, as many at a time as one transaction deletes. */
+export function* partitionKeyPages(keys: Keys, pending: readonly PendingPartition[]): Generator<string[]> {
+  for (let from = 0; from < pending.length; from += partitionsPerTransaction) {
+    const page = pending.slice(from, from + partitionsPerTransaction)
+    yield page.flatMap(({partition}) => [keys.partition(partition), keys.replicaChange(partition)])
+  }
 }

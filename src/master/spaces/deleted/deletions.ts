@@ -21,13 +21,11 @@ import {amend} from '../../amend.js'
 import {type Call, type Dependencies, wallSeconds} from '../../dependencies.js'
 import {callLeader, callServer, firstFailure, onEach, reportTimeoutMs} from '../../servers/partition-servers.js'
 import {RepeatedRounds} from '../../tasks/repeated-rounds.js'
-import {replicasOf, type SpaceRemoval, withoutReplicas} from '../space-removal.js'
+import {partitionKeyPages, replicasOf, type SpaceRemoval, withoutReplicas} from '../space-removal.js'
 
 /** A disk can fill up within a minute. A round without deletions asks nobody. */
 const periodMs = 5_000
 const tellTimeoutMs = 10_000
-/** Well below etcd's limit of operations in a transaction. */
-const partitionsPerTransaction = 50
 
 export class Deletions {
   readonly rounds: RepeatedRounds<void>
@@ -165,9 +163,7 @@ export class Deletions {
   async #shelve(stored: Stored<DeletionRecord>, call: Call): Promise<CodedError | null> {
     const {keys, store} = this.dependencies.repository
     const {space, pending, kept_until: keptUntil} = stored.value
-    for (let from = 0; from < pending.length; from += partitionsPerTransaction) {
-      const page = pending.slice(from, from + partitionsPerTransaction)
-      const gone = page.flatMap(({partition}) => [keys.partition(partition), keys.replicaChange(partition)])
+    for (const gone of partitionKeyPages(keys, pending)) {
       const then = gone.map((key) => ({type: 'delete', key}) as const)
       if (!(await store.transact({compare: [unchanged(stored)], then}, call)).succeeded) return null
     }
