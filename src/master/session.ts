@@ -97,19 +97,17 @@ export class MasterSession {
 
   async #keepAlive(): Promise<void> {
     const {signal} = this.#stopping
-    let waitMs = (this.ttlSeconds * 1_000) / renewalsPerTtl
+    const periodMs = (this.ttlSeconds * 1_000) / renewalsPerTtl
     for (;;) {
-      await this.clock.sleep(waitMs, signal).catch(() => {})
+      await this.clock.sleep(this.isCutOff ? retryMs : periodMs, signal).catch(() => {})
       if (signal.aborted) return
       try {
         await this.renew({signal})
         this.isCutOff = false
-        waitMs = (this.ttlSeconds * 1_000) / renewalsPerTtl
       } catch (thrown) {
         if (signal.aborted) return
         this.log.warn('master.session.unreachable', {error: toCodedError(thrown).message})
         this.isCutOff = true
-        waitMs = retryMs
       }
     }
   }

@@ -8,12 +8,11 @@ import {
   type SlowSearchIsolation,
 } from '../entity/cluster-config.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
-import type {Server} from '../entity/server.js'
 import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, unchanged} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
-import {type Call, type Dependencies, findDb, findSpace, liveServer} from './dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace} from './dependencies.js'
 import {callServer, everyReplica, onEach} from './servers/partition-servers.js'
 
 export interface ResourceLimit {
@@ -90,8 +89,8 @@ export class Settings {
       return {transaction, result: {space: found.value, merged}}
     })
     const request = {owner: identityOf(space), config: merged}
-    const {failures} = await this.#onReplicas([space], (partitionId, server) =>
-      callServer(this.dependencies, server, 'setEngineConfig', {partitionId, ...request}, call),
+    const {failures} = await this.#onReplicas([space], (partitionId, node) =>
+      callServer(this.dependencies, node, 'setEngineConfig', {partitionId, ...request}, call),
     )
     return withFailures({...config, id: space.id, db_id: space.db_id}, failures)
   }
@@ -102,8 +101,8 @@ export class Settings {
     if (spaces.length === 0)
       throw new CodedError('INTERNAL_ERROR', 'no space exists for which a resource limit could be set')
     const exhausted = limit.resource_exhausted ?? null
-    const {failures, isAnyDone} = await this.#onReplicas(spaces, (partitionId, server) =>
-      callServer(this.dependencies, server, 'setResourceLimit', {partitionIds: [partitionId], exhausted}, call),
+    const {failures, isAnyDone} = await this.#onReplicas(spaces, (partitionId, node) =>
+      callServer(this.dependencies, node, 'setResourceLimit', {partitionIds: [partitionId], exhausted}, call),
     )
     const [first] = failures.values()
     if (first !== undefined && !isAnyDone) throw first
@@ -123,9 +122,9 @@ export class Settings {
     return (await repository.spacesOf(db.value.id, call)).items.map(({value}) => value)
   }
 
-  async #onReplicas(spaces: readonly Space[], work: (id: PartitionId, server: Server) => Promise<unknown>) {
+  async #onReplicas(spaces: readonly Space[], work: (id: PartitionId, node: NodeId) => Promise<unknown>) {
     const replicas = everyReplica(spaces.flatMap(({partitions}) => partitions))
-    const outcomes = await onEach(replicas, ({id, node}) => work(id, liveServer(this.dependencies, node)))
+    const outcomes = await onEach(replicas, ({id, node}) => work(id, node))
     const failures = new Map<NodeId, CodedError>()
     for (const outcome of outcomes) {
       const {node} = outcome.item
