@@ -8,7 +8,7 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {tolerating} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Message} from '../messages/message.js'
@@ -97,14 +97,8 @@ async function note(key: string, {then, now, journal}: UnderOptions): Promise<Me
 }
 
 /** Returns undefined if the old revision cannot be read any more. */
-async function readOld(key: string, then: MetaReading): Promise<KeyValue | null | undefined> {
-  try {
-    return await then.get(key)
-  } catch (thrown) {
-    const isCompacted = thrown instanceof CodedError && /^META_(?:COMPACTED|REFUSED)$/.test(thrown.errorName)
-    if (!isCompacted) throw thrown
-    return undefined
-  }
+function readOld(key: string, then: MetaReading): Promise<KeyValue | null | undefined> {
+  return then.get(key).catch(tolerating('META_COMPACTED', undefined)).catch(tolerating('META_REFUSED', undefined))
 }
 
 function nodesOf(step: Step): NodeId[] {

@@ -10,7 +10,7 @@ import {isUtf8} from 'node:buffer'
 import {join} from 'node:path'
 import {encodeJson, jsonOrNull, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {type Disk, writeSynced} from '../../env/disk.js'
+import {type Disk, withFile, writeSynced} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process/process-identity.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {objectOrNull, wholeLines} from '../session/loose-json.js'
@@ -128,14 +128,11 @@ export class PlanJournal {
     const path = this.#path(id)
     const kept = (await this.disk.readFile(path)) ?? new Uint8Array()
     const {end} = wholeLines(kept, readLine)
-    const file = await this.disk.open(path, {create: true})
-    try {
+    await withFile(this.disk, path, {create: true}, async (file) => {
       if (end < kept.length) await file.truncate(end)
       await file.write(new TextEncoder().encode(`${stringifyJson(line)}\n`), end)
       await file.sync()
-    } finally {
-      await file.close()
-    }
+    })
   }
 }
 

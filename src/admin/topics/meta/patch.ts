@@ -5,6 +5,8 @@
  * It leaves out what `meta restore` leaves out, and also users, because a plan is a file that may be passed on and must
  * not contain passwords.
  */
+
+import {tally} from '../../../entity/maps.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {type Plan, planOf, type Step} from '../../plan/plan.js'
@@ -57,12 +59,11 @@ export async function metaPatch(
 
 async function leftOut(before: MetaReading, after: MetaReading, written: ReadonlySet<string>): Promise<string[]> {
   const {rows} = await metaDifference(before, after)
-  const counts = new Map<string, Set<string>>()
-  for (const {kind, key} of rows) {
-    if (!written.has(`${before.keys.all}${key}`)) counts.set(kind, (counts.get(kind) ?? new Set()).add(key))
-  }
+  const skipped = rows.filter(({key}) => !written.has(`${before.keys.all}${key}`))
+  // A key has one row for each field that differs.
+  const counts = tally(new Map(skipped.map(({key, kind}) => [key, kind])).values())
   if (counts.size === 0) return []
-  const kinds = [...counts].map(([kind, found]) => `${found.size} of ${kind}`)
+  const kinds = [...counts].map(([kind, count]) => `${count} of ${kind}`)
   return [`skipped, because a plan cannot write them: ${kinds.join(', ')}`]
 }
 

@@ -6,7 +6,7 @@ import type {Partition} from '../../../entity/partition.js'
 import {everyPartition, partitionChangeUnderWay, withPartitions} from '../../../entity/partition-change.js'
 import {inOrder, newRangesFault, rangeParts} from '../../../entity/partition-rule.js'
 import type {PartitionRange, Space} from '../../../entity/space.js'
-import {CodedError, paramError} from '../../../errors/coded-error.js'
+import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
 import {amend, type ConditionalWrite} from '../../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from '../../dependencies.js'
@@ -56,8 +56,7 @@ export class Undeletion {
       const {space: was, range, changes, pending} = stored.value
       const obstacle = pending.length === 0 ? null : await this.deletions.follow(was, call)
       if (obstacle?.errorName === 'METHOD_NOT_IMPLEMENT')
-        throw new CodedError(
-          'GUARD_FAILED',
+        throw refused(
           'one of its servers runs an earlier version, which can not undelete; update all partition servers first',
         )
       const db = await findDb(this.dependencies, named.db, call)
@@ -122,18 +121,18 @@ export class Undeletion {
 
   #range(was: Space, range: PartitionRange, stored: Stored<Space>): Restoration {
     const {partition_rule: rule, partition_num, partitions, name, version} = stored.value
-    const refused = (why: string) =>
-      new CodedError('GUARD_FAILED', `range [${range.name}] can not return to space:[${name}]: ${why}`)
+    const cannotReturn = (why: string) => refused(`range [${range.name}] can not return to space:[${name}]: ${why}`)
     if (rule === undefined || partition_num !== was.partition_num || partitionChangeUnderWay(stored.value) !== null)
-      throw refused('its partitions were changed since, or are being changed')
+      throw cannotReturn('its partitions were changed since, or are being changed')
     const fault = newRangesFault(rule, [range], partition_num)
-    if (fault !== null) throw refused(`${fault}; drop the range that is in its way`)
+    if (fault !== null) throw cannotReturn(`${fault}; drop the range that is in its way`)
     const ranges = inOrder([...rule.ranges, range])
     // If a range that was added since has some of its dates, their documents would return to the wrong range. Such a range
     // has higher partition ids. A range with lower ids is an older neighbour that was undeleted first, and is no obstacle.
     const parts = rangeParts(range.name, was.partition_rule ?? rule, {...rule, ranges}).map((part) => part.name)
     const newer = partitions.find((one) => parts.includes(one.name) && was.partitions.every(({id}) => id < one.id))
-    if (newer !== undefined) throw refused(`the newer range [${newer.name}] has some of its dates; drop that first`)
+    if (newer !== undefined)
+      throw cannotReturn(`the newer range [${newer.name}] has some of its dates; drop that first`)
     const returned = was.partitions.map((partition) => ({...partition, db_id: stored.value.db_id}))
     const space = {
       ...withPartitions(stored.value, [...partitions, ...returned], {...rule, ranges}),
