@@ -2,7 +2,7 @@ import {planDrain} from '../../src/admin/plan/node-plans.js'
 import {overrule} from '../../src/admin/session/changes/proposal.js'
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot, collectUntil} from '../../src/admin/snapshot/collect-snapshot.js'
-import {heldBy} from '../../src/admin/topics/nodes/decommission-status.js'
+import {heldBy} from '../../src/admin/snapshot/replica-facts.js'
 import {
   type NodeProcess,
   namedProcess,
@@ -85,7 +85,7 @@ The server first transfers its leaders and finishes running requests. A supervis
       proposal: {...running.plan, objections},
       act: async (writer) => {
         const empty = await collectUntil(this.session, (now) => heldBy(now, node).length === 0)
-        const left = heldBy(empty, node)
+        const left = heldBy(empty, node).map(({id}) => id)
         if (left.length > 0) throw notEmpty(node, left)
         const still = await this.#find(empty)
         overrule(still.plan, this.globals.force ?? [])

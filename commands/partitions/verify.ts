@@ -1,8 +1,8 @@
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {ObservedPartition} from '../../src/admin/snapshot/observed-partition.js'
+import {observedPartition} from '../../src/admin/snapshot/replica-facts.js'
 import type {DeepOptions} from '../../src/admin/topics/partitions/deep-verification.js'
-import {observedPartition} from '../../src/admin/topics/partitions/partition-card.js'
 import {
   deepVerificationOf,
   type Verification,

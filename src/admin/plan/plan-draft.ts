@@ -5,7 +5,7 @@ import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
-import {Candidates, type PartitionPlacement} from '../diagnosis/placement/candidates.js'
+import {Candidates, type PartitionPlacement, presentPlacement} from '../diagnosis/placement/candidates.js'
 import {
   type ForcibleGuard,
   guardReplicaSet,
@@ -19,6 +19,7 @@ import type {StoredRecord} from '../session/records/metadata.js'
 import {recordAt} from '../session/records/metadata-reader.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import type {ObservedPartition} from '../snapshot/observed-partition.js'
+import {observedPartition} from '../snapshot/replica-facts.js'
 import {Placements} from './placements.js'
 import {blockedBy, changedPartition, type Plan, type Precondition, planOf, type Step, type Verify} from './plan.js'
 
@@ -60,12 +61,8 @@ export class PlanDraft {
 
   /** Errors: PARTITION_NOT_EXIST. */
   observed(id: PartitionId): {readonly observed: ObservedPartition; readonly placement: PartitionPlacement} {
-    const observed = this.snapshot.partitions.get(id)
-    const placement = this.placements.of(id)
-    if (observed !== undefined && placement !== undefined) return {observed, placement}
-    throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${id} does not exist`, {
-      hint: 'vearchctl partitions list',
-    })
+    const observed = observedPartition(this.snapshot, id)
+    return {observed, placement: this.placements.changed.get(id) ?? presentPlacement(observed)}
   }
 
   /** Errors: GUARD_FAILED, PARTITION_NOT_EXIST. */

@@ -7,7 +7,9 @@ import {addTo, groupBy, tally} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {type PartitionInfo, PartitionStatus} from '../../entity/report.js'
+import {sentence} from '../../entity/sentence.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
+import {CodedError} from '../../errors/coded-error.js'
 import type {Metadata, StoredRecord} from '../session/records/metadata.js'
 import type {Source} from './answer.js'
 import type {ClusterSnapshot} from './cluster-snapshot.js'
@@ -36,6 +38,27 @@ export function isServing(observed: ObservedPartition): observed is ListedPartit
 
 export function servingPartitions({partitions}: Pick<ClusterSnapshot, 'partitions'>): ListedPartition[] {
   return [...partitions.values()].filter(isServing)
+}
+
+/** Errors: PARTITION_NOT_EXIST if no source names the partition. */
+export function observedPartition({partitions}: ClusterSnapshot, id: PartitionId): ObservedPartition {
+  const observed = partitions.get(id)
+  if (observed !== undefined) return observed
+  const hint = 'vearchctl partitions list'
+  throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${id} does not exist`, {hint})
+}
+
+/** Errors: PARTITION_NOT_EXIST if no space lists the partition. */
+export function listedPartition({partitions}: ClusterSnapshot, id: PartitionId): ListedPartition {
+  const observed = partitions.get(id)
+  if (observed?.listing) return observed as ListedPartition
+  const hint = `vearchctl why partition ${id}`
+  throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`, {hint})
+}
+
+/** The partitions of a node according to the spaces' records, or else the partitions' own records. */
+export function heldBy({partitions}: ClusterSnapshot, node: NodeId): ObservedPartition[] {
+  return [...partitions.values()].filter((observed) => intendedReplicas(observed).includes(node))
 }
 
 /** A replica that is in its server's report, which is then its source. */

@@ -6,12 +6,11 @@ import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {
   hasLeader,
   hasLostMajority,
-  intendedReplicas,
   type ObservedPartition,
   type ObservedReplica,
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
-import {isolatedMembers, isServing, lacksDocuments, unconfirmedBy} from '../../snapshot/replica-facts.js'
+import {heldBy, isolatedMembers, isServing, lacksDocuments, unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
 import {type BlockedPort, blockedPortsOf} from '../../snapshot/states/symptoms.js'
@@ -84,7 +83,5 @@ export function blockedReplicaCommand(observed: ObservedPartition, snapshot: Clu
 
 /** Whether a replica of the node can be rebuilt elsewhere. It is copied from the leader, so its partition needs one. */
 export function hasReplicaToRebuild(snapshot: ClusterSnapshot, node: NodeId): boolean {
-  return [...snapshot.partitions.values()].some(
-    (observed) => intendedReplicas(observed).includes(node) && hasLeader(observed, snapshot),
-  )
+  return heldBy(snapshot, node).some((observed) => hasLeader(observed, snapshot))
 }

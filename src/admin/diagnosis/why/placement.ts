@@ -4,8 +4,6 @@
  */
 
 import type {PartitionId} from '../../../entity/ids.js'
-import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
 import {eligibleServers} from '../../../master/spaces/placement.js'
 import {texts} from '../../messages/message.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
@@ -15,7 +13,7 @@ import {
   type ObservedPartition,
   type SpaceListing,
 } from '../../snapshot/observed-partition.js'
-import {replicasByNode} from '../../snapshot/replica-facts.js'
+import {listedPartition, replicasByNode} from '../../snapshot/replica-facts.js'
 import {type Cause, cause, raftEvidence, recordEvidence} from '../finding.js'
 import {labelNames} from '../placement/candidates.js'
 import {nodeCause} from './why-node.js'
@@ -44,12 +42,7 @@ const say = texts({
 
 /** Errors: PARTITION_NOT_EXIST. */
 export function explainPlacement(snapshot: ClusterSnapshot, id: PartitionId): Cause {
-  const observed = snapshot.partitions.get(id)
-  if (observed === undefined || observed.listing === null) {
-    throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`, {
-      hint: `vearchctl why partition ${id}`,
-    })
-  }
+  const observed = listedPartition(snapshot, id)
   const {listing} = observed
   const space = spaceName(snapshot, listing.space.value)
   return cause(say('placement.title', {id, space}), {

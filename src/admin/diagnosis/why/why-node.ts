@@ -2,9 +2,9 @@ import {isoTime} from '../../../entity/date.js'
 import type {NodeId} from '../../../entity/ids.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {hasLeader, intendedReplicas} from '../../snapshot/observed-partition.js'
+import {hasLeader} from '../../snapshot/observed-partition.js'
 import {recordsAsOf} from '../../snapshot/overtaken-records.js'
-import {replicasByNode} from '../../snapshot/replica-facts.js'
+import {heldBy, replicasByNode} from '../../snapshot/replica-facts.js'
 import {
   absenceOf,
   contactWith,
@@ -118,8 +118,8 @@ function faultyReplicas(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
 /** The partitions that are lost with the server, because nothing can be copied from other replicas. */
 function onlyHere(snapshot: ClusterSnapshot, node: NodeId): Cause[] {
   if (nodeState(node, snapshot) !== 'failed' || startCommand(node, snapshot) !== null) return []
-  const ids = [...snapshot.partitions.values()]
-    .filter((observed) => intendedReplicas(observed).includes(node) && !hasLeader(observed, snapshot))
+  const ids = heldBy(snapshot, node)
+    .filter((observed) => !hasLeader(observed, snapshot))
     .map(({id}) => id)
   if (ids.length === 0) return []
   return [cause(say('why.node.onlyHere', {ids, count: ids.length}), {next: `vearchctl why partition ${ids[0]}`})]

@@ -3,9 +3,8 @@ import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import {readableRecord} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
-import {intendedReplicas} from '../../snapshot/observed-partition.js'
+import {heldBy} from '../../snapshot/replica-facts.js'
 import {requireNode} from './registered.js'
 
 export interface LeavingReplica {
@@ -23,7 +22,7 @@ export async function decommissionStatus(session: Session, node: NodeId): Promis
   const held = heldBy(snapshot, node)
   const lastId = Number(snapshot.metadata.sequences.get('node')?.value ?? 0)
   if (held.length === 0 && node > lastId) await requireNode(await session.reading(), node)
-  return held.map((partition) => {
+  return held.map(({id: partition}) => {
     const change = changes.find(({partition_id: id, remove}) => id === partition && remove === node)
     if (change === undefined) return {partition, to: null, state: 'stays', step: null, waitsFor: null}
     const {add = null, state, step, waits_for, error} = change
@@ -38,11 +37,6 @@ export async function decommissionStatus(session: Session, node: NodeId): Promis
 export async function changesLeaving(session: Session, node: NodeId): Promise<PartitionId[]> {
   const changes = await changesOf(session)
   return changes.filter((change) => isUnderWay(change) && change.remove === node).map(({partition_id: id}) => id)
-}
-
-/** Lists the partitions of a node according to the spaces' records, or else the partitions' own records. */
-export function heldBy({partitions}: ClusterSnapshot, node: NodeId): PartitionId[] {
-  return [...partitions.values()].filter((observed) => intendedReplicas(observed).includes(node)).map(({id}) => id)
 }
 
 async function changesOf(session: Session): Promise<ReplicaChange[]> {

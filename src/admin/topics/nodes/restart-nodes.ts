@@ -22,8 +22,7 @@ import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot, collectUntil} from '../../snapshot/collect-snapshot.js'
-import {intendedReplicas} from '../../snapshot/observed-partition.js'
-import {awaitsLeader, hasReport, leadersByNode} from '../../snapshot/replica-facts.js'
+import {awaitsLeader, hasReport, heldBy, leadersByNode} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {registeredServer} from './registered.js'
 import {type DetachRequest, startInBackground} from './start-detached.js'
@@ -238,7 +237,7 @@ function isServing(snapshot: ClusterSnapshot, node: NodeId): boolean {
 }
 
 function isHealthy(snapshot: ClusterSnapshot, node: NodeId): boolean {
-  const held = [...snapshot.partitions.values()].filter((observed) => intendedReplicas(observed).includes(node))
+  const held = heldBy(snapshot, node)
   const areOk = held.every((observed) => partitionHealth(observed, snapshot).state === 'ok')
   return isServing(snapshot, node) && areOk && !held.some(awaitsLeader)
 }

@@ -30,7 +30,7 @@ import {
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
 import {contentText, type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
-import {type ListedPartition, type RunningReplica, running} from '../../snapshot/replica-facts.js'
+import {type ListedPartition, listedPartition, type RunningReplica, running} from '../../snapshot/replica-facts.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 import {listQuarantine} from './quarantine.js'
@@ -99,13 +99,10 @@ export async function preparePartitionRestore(
 
 /** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed and a majority of them is up. */
 function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
-  const observed = snapshot.partitions.get(id)
-  const hint = `vearchctl why partition ${id}`
-  if (observed === undefined || observed.listing === null)
-    throw new CodedError('PARTITION_NOT_EXIST', sentence`partition ${id} belongs to no space`, {hint})
+  const observed = listedPartition(snapshot, id)
   if (observed.change !== null && !hasLostMajority(observed, awayFrom(snapshot, observed)))
-    throw refused(sentence`the replicas of partition ${id} are being changed`, hint)
-  return observed as ListedPartition
+    throw refused(sentence`the replicas of partition ${id} are being changed`, `vearchctl why partition ${id}`)
+  return observed
 }
 
 type Survivor = Pick<RunningReplica, 'node' | 'info'>
