@@ -165,14 +165,15 @@ export class Master {
     this.#session = new MasterSession(repository, clock, log)
     const removal = new SpaceRemoval(dependencies, this.background)
     this.deletions = new Deletions(dependencies, removal, config.ps.delete_grace_time)
-    this.undeletion = new Undeletion(dependencies, this.deletions)
+    this.aliases = new Aliases(dependencies)
+    this.undeletion = new Undeletion(dependencies, this.deletions, this.aliases)
     this.databases = new Databases(dependencies, {limitedDbNum})
     const {replica_anti_affinity_strategy: antiAffinity, replica_auto_recover_time: afterSeconds} = config.ps
     this.creation = new SpaceCreation(dependencies, this.#session, removal, {limitedReplicaNum, antiAffinity})
     this.partitionChanges = new PartitionChanges(dependencies, removal, this.deletions, antiAffinity, (space) =>
       this.#partitionRunner.delayOf(space),
     )
-    this.spaces = new Spaces(dependencies, removal, this.partitionChanges, this.deletions)
+    this.spaces = new Spaces(dependencies, removal, this.partitionChanges, this.deletions, this.aliases)
     this.#partitionRunner = new PartitionChangeRunner(
       dependencies,
       new LeaderElectedTask(dependencies, this.#session, partitionChangesTask, self.name),
@@ -184,7 +185,6 @@ export class Master {
     this.requests = new ServedRequests(dependencies, options.askRouter ?? askRouter(nodeRequest(null)))
     this.registration = new RegistrationService(dependencies, config.global.name)
     this.failServers = new FailServers(dependencies, removal)
-    this.aliases = new Aliases(dependencies)
     this.users = new Users(dependencies, this.hasher)
     this.roles = new Roles(dependencies)
     this.settings = new Settings(dependencies)

@@ -11,7 +11,7 @@ import type {Operation} from '../../meta/store.js'
 import {amend, asRead} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, requireCreated, spaceOrNull} from '../dependencies.js'
 import {changesPartitions, type PartitionChanges, type PartitionUpdate} from '../repartition/partition-changes.js'
-import {Aliases} from './aliases.js'
+import type {Aliases} from './aliases.js'
 import type {Deletions} from './deleted/deletions.js'
 import type {SpaceRemoval} from './space-removal.js'
 import {describeSpaces} from './space-report.js'
@@ -28,16 +28,13 @@ export interface SpaceUpdate extends PartitionUpdate {
 const removalAttemptsMax = 8
 
 export class Spaces {
-  readonly #aliases: Aliases
-
   constructor(
     private readonly dependencies: Dependencies,
     private readonly removal: SpaceRemoval,
     private readonly partitionChanges: PartitionChanges,
     private readonly deletions: Deletions,
-  ) {
-    this.#aliases = new Aliases(dependencies)
-  }
+    private readonly aliases: Aliases,
+  ) {}
 
   async describe(dbName: string, name: string, detail: boolean, call: Call): Promise<SpaceInfo> {
     const db = await findDb(this.dependencies, dbName, call)
@@ -61,7 +58,7 @@ export class Spaces {
     for (let attempt = 1; attempt <= removalAttemptsMax; attempt++) {
       const space = await findSpace(this.dependencies, db, name, call)
       requireCreated(space.value)
-      const aliases = await this.#aliases.bind(db.value, space, call)
+      const aliases = await this.aliases.bind(db.value, space, call)
       if (aliases === null) continue
       if (isPurge || this.deletions.graceSeconds === 0) {
         if (await this.removal.remove(space, call)) return this.deletions.purgeRanges(space.value.id, call)
@@ -116,7 +113,7 @@ export class Spaces {
         enabled: update.enabled ?? stored.value.enabled,
         version: stored.value.version + 1,
       }
-      const aliases = newName === name ? null : await this.#aliases.renaming(db.value, stored.value, newName, call)
+      const aliases = newName === name ? null : await this.aliases.renaming(db.value, stored.value, newName, call)
       const schedule = newName === name ? [] : await this.#scheduleCopy(db.value.name, name, newName, call)
       // Every creation and renaming compares the db's record, so two spaces of a db cannot take the same name.
       return {

@@ -10,7 +10,7 @@ import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
 import {amend, type ConditionalWrite} from '../../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from '../../dependencies.js'
-import {Aliases} from '../aliases.js'
+import type {Aliases} from '../aliases.js'
 import {replicasOf} from '../space-removal.js'
 import type {Deletions} from './deletions.js'
 
@@ -40,6 +40,7 @@ export class Undeletion {
   constructor(
     private readonly dependencies: Dependencies,
     private readonly deletions: Deletions,
+    private readonly aliases: Aliases,
   ) {}
 
   async purge(named: DeletedName, call: Call): Promise<void> {
@@ -109,7 +110,7 @@ export class Undeletion {
       ...(change === null ? {} : {partition_change: {...change, partitions: inDb(change.partitions)}}),
     }
     const names = aliases.map((alias) => alias.name)
-    const {compare, then, taken} = await new Aliases(this.dependencies).returning(names, db.value, space, call)
+    const {compare, then, taken} = await this.aliases.returning(names, db.value, space, call)
     const key = keys.space(db_id, space.id)
     const configured = config === undefined ? [] : [putRecord(keys.spaceConfig(db_id, space.id), {...config, db_id})]
     // As in a creation, the db's record guards the name, and against a deletion of the db.
