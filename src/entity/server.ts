@@ -7,6 +7,13 @@ export interface BuildVersion {
   readonly commit_id: string
 }
 
+/** What a master or a router says about its own process. */
+export interface SelfReport {
+  readonly version: BuildVersion
+  /** Its certificate, for `GET /`; absent if it uses none, or presents it by HTTPS. */
+  readonly certificate?: (() => {name: string; expires_at_ms: number}) | undefined
+}
+
 /** A partition server that is alive. Stored at `P/server/<nodeId>` under its heartbeat's lease. */
 export interface Server {
   /** The node id, despite its name. */

@@ -17,7 +17,7 @@
  */
 
 import type {GlobalConfig, MasterConfig, PsConfig} from '../config/config.js'
-import type {BuildVersion} from '../entity/server.js'
+import type {SelfReport} from '../entity/server.js'
 import type {Clock} from '../env/clock.js'
 import type {Disk} from '../env/disk.js'
 import type {Log} from '../env/log.js'
@@ -82,7 +82,7 @@ export interface MasterSettings {
   readonly ps: Pick<PsConfig, 'replica_anti_affinity_strategy' | 'replica_auto_recover_time' | 'delete_grace_time'>
 }
 
-export interface MasterOptions {
+export interface MasterOptions extends SelfReport {
   readonly store: MetaStore
   readonly keys: Keys
   readonly ps: PsCaller
@@ -95,9 +95,6 @@ export interface MasterOptions {
   /** This master's own row of `[[masters]]`. */
   readonly self: MasterConfig
   readonly startedWith?: StartedWith | null
-  readonly version: BuildVersion
-  /** Its certificate, for `GET /`; absent if it uses none, or presents it by HTTPS. */
-  readonly certificate?: (() => {name: string; expires_at_ms: number}) | undefined
   /** For the requests that routers serve; by default without TLS. */
   readonly askRouter?: AskRouter
   readonly continueRestart?: ContinueRestart | undefined

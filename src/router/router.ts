@@ -18,7 +18,7 @@
 import type {Config} from '../config/config.js'
 import {stringifyJson} from '../entity/json.js'
 import type {UnreachedServer} from '../entity/report.js'
-import type {BuildVersion} from '../entity/server.js'
+import type {SelfReport} from '../entity/server.js'
 import type {Env} from '../env/env.js'
 import type {StartedWith} from '../env/process/own-process.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
@@ -51,20 +51,17 @@ import {UpdateService} from './update-service.js'
 import {UpsertService} from './upsert-service.js'
 import {ViewAccounts} from './view-accounts.js'
 
-export interface RouterOptions {
+export interface RouterOptions extends SelfReport {
   readonly config: Pick<Config, 'global' | 'masters' | 'router'>
   readonly env: Env
   readonly store: MetaStore
   readonly keys: Keys
   readonly rpc: PsCaller
   readonly send: HttpSend
-  readonly version: BuildVersion
   /** This host's zone (`VEARCH_HOST_ZONE`), for `nearest_connection`. */
   readonly hostZone: string
   /** Null if unknown. */
   readonly startedWith?: StartedWith | null
-  /** Its certificate, for `GET /`; absent if it uses none, or presents it by HTTPS. */
-  readonly certificate?: (() => {name: string; expires_at_ms: number}) | undefined
   /** Absent if no request is traced. */
   readonly tracing?: RequestTracing | undefined
 }
