@@ -51,6 +51,12 @@ function parseNumber(digits: string): number | bigint {
   return Number.isInteger(value) && !Number.isSafeInteger(value) && /^-?\d+$/.test(digits) ? BigInt(digits) : value
 }
 
+/** Returns a number where that is exact, because a bigint needs the slower JSON encoder. */
+export function numberIfExact(value: bigint): number | bigint {
+  const number = Number(value)
+  return Number.isSafeInteger(number) ? number : value
+}
+
 /** Null if there is no content, or if it is not JSON. */
 export function jsonOrNull(content: string | Uint8Array | null): unknown {
   if (content === null) return null

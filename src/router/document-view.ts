@@ -4,7 +4,7 @@ import {renderDate} from '../entity/date.js'
 import type {FieldValue, StoredDocument} from '../entity/document.js'
 import {FieldType} from '../entity/field.js'
 import {shortest} from '../entity/field-number.js'
-import {parseJson} from '../entity/json.js'
+import {numberIfExact, parseJson} from '../entity/json.js'
 import type {Space} from '../entity/space.js'
 import {renderedList} from './answer-steps.js'
 
@@ -41,12 +41,6 @@ export function renderFacetValue(value: Scalar | null, type: FieldType): unknown
 function renderScalar(value: FieldValue, type: FieldType): unknown {
   if (type === FieldType.json && typeof value === 'string') return parseJson(value)
   if (type === FieldType.bool && value !== null) return value === 1
-  if (typeof value === 'bigint') return type === FieldType.date ? renderDate(value) : renderLong(value)
+  if (typeof value === 'bigint') return type === FieldType.date ? renderDate(value) : numberIfExact(value)
   return type === FieldType.float && typeof value === 'number' ? shortest(value) : value
-}
-
-/** Returns a number where that is exact, because a bigint needs the slower JSON encoder. */
-function renderLong(value: bigint): number | bigint {
-  const number = Number(value)
-  return Number.isSafeInteger(number) ? number : value
 }

@@ -6,7 +6,7 @@
  */
 
 import {Buffer} from 'node:buffer'
-import {isObject} from '../../../entity/json.js'
+import {isObject, numberIfExact} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
@@ -141,7 +141,7 @@ function decodedAs(as: Exclude<Decoding, 'auto'>, {key, value}: KeyValue): unkno
       return bytes.toString('hex')
     case 'u64le':
       if (bytes.length !== 8) throw isNot(`an 8-byte number, it has ${bytes.length} bytes`)
-      return lossless(bytes.readBigUInt64LE())
+      return numberIfExact(bytes.readBigUInt64LE())
     case 'json':
       try {
         return withoutPasswords(decodeRecord(value))
@@ -149,10 +149,6 @@ function decodedAs(as: Exclude<Decoding, 'auto'>, {key, value}: KeyValue): unkno
         throw isNot('JSON')
       }
   }
-}
-
-function lossless(value: bigint): number | bigint {
-  return value <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(value) : value
 }
 
 function metaRecord(kv: KeyValue, kind: string): MetaRecord {
