@@ -31,7 +31,7 @@ export default class MetaEdit extends BaseCommand<typeof MetaEdit> {
   }
 
   async #write(record: EditableRecord, text: string, path: string, edits = 1): Promise<Result<unknown>> {
-    const {editable, editedMeanwhile, prepareEdit} = await import('../../src/admin/topics/meta/record-edit.js')
+    const {editable, prepareEdit} = await import('../../src/admin/topics/meta/record-edit.js')
     const prepared = prepareEdit(record, text)
     if (prepared === null) return shownRows([], changedView, record.source)
     try {
@@ -40,7 +40,8 @@ export default class MetaEdit extends BaseCommand<typeof MetaEdit> {
       if (!isChangedMeanwhile(thrown) || edits === editsMax) throw thrown
       const now = await editable(await this.session.readAnew(), this.args.key)
       notify(this.words.editAgain)
-      const again = await this.#edited(editedMeanwhile(record, text, now), path)
+      const {mergedText} = await import('../../src/admin/topics/meta/three-way.js')
+      const again = await this.#edited(mergedText({base: record.text, mine: text, theirs: now.text}), path)
       return this.#write(now, again, path, edits + 1)
     }
   }

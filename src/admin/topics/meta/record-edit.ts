@@ -14,7 +14,7 @@ import {isJsonKind, kindOf} from '../../session/records/record-kinds.js'
 import type {Session} from '../../session/session.js'
 import {ownKey, type PreparedChange, preparedChange, schemaObjections} from './record-change.js'
 import {exactText, existingKey} from './show-meta.js'
-import {hasMarks, mergedText} from './three-way.js'
+import {hasMarks} from './three-way.js'
 
 export interface EditableRecord {
   readonly keys: Keys
@@ -44,11 +44,6 @@ export async function editable(meta: MetaReading, asked: string): Promise<Editab
 export function draftPath({env, options}: Session, {before}: EditableRecord): string {
   const suffix = Buffer.from(env.random.bytes(4)).toString('hex')
   return join(options.stateDirectory, 'drafts', `${encodeURIComponent(before.key)}-${suffix}.json`)
-}
-
-/** Merges the edited text with the record's current value, so that it can be edited again. */
-export function editedMeanwhile({text: base}: EditableRecord, mine: string, {text: theirs}: EditableRecord): string {
-  return mergedText({base, mine, theirs})
 }
 
 /** Returns null if nothing was changed. Errors: USAGE for invalid JSON, or if conflict markers remain. */
