@@ -23,11 +23,15 @@ test('a ping of no server is no success', async () => {
   expect([code, body.warnings]).toEqual([8, [expect.stringMatching(/^no server is registered/)]])
 })
 
-test('a deletion that fails halfway says how many documents are gone', async () => {
-  const answers = [
-    {code: 0, data: {total: 5_000}},
-    {code: 143, msg: 'no leader'},
-  ]
+test.each([
+  ['all partitions', {code: 143, msg: 'no leader'}, '5000 documents were deleted: no leader'],
+  [
+    'one partition',
+    {code: 0, data: {total: 7, failed_partitions: [{partition_id: 2, code: 143, msg: 'no leader'}]}},
+    '5007 documents were deleted: partition 2: no leader',
+  ],
+])('a deletion that fails halfway at %s says how many documents are gone', async (_, failure, detail) => {
+  const answers = [{code: 0, data: {total: 5_000}}, failure]
   const router = createServer((_, response) => response.end(JSON.stringify(answers.shift())))
   await new Promise<void>((resolve) => router.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => void router.close())
@@ -36,7 +40,7 @@ test('a deletion that fails halfway says how many documents are gone', async () 
     ...{kind: 'router', user: 'root', password: '', tls: null, signal: new AbortController().signal, onAsk: () => {}},
   })
   await expect(deleteByFilter(calls, {db: 'a', space: 'b'}, {})).rejects.toMatchObject({
-    detail: 'stopped after at least 5000 documents were deleted: no leader',
+    detail: `stopped after at least ${detail}`,
     outcome: 'unknown',
   })
 })

@@ -80,9 +80,14 @@ export async function deleteByFilter(calls: MasterCalls, space: SpaceName, filte
 }
 
 async function deleteSome(calls: MasterCalls, {db, space}: SpaceName, which: object, before: number): Promise<number> {
+  let deleted = 0
   try {
     const {data} = await calls.call('POST', '/document/delete', {db_name: db, space_name: space, ...which})
-    return isObject(data) ? Number(data.total ?? 0) : 0
+    const {total = 0, failed_partitions: failures} = isObject(data) ? data : {}
+    const [failed] = objectsAmong(failures)
+    deleted = Number(total)
+    if (failed === undefined) return deleted
+    throw new CodedError('SERVICE_UNAVAILABLE', `partition ${failed.partition_id}: ${failed.msg}`, {outcome: 'unknown'})
   } catch (thrown) {
     const {errorName, said, outcome} = toCodedError(thrown)
     if (/^unsupported operator: (?:AND|OR)$/.test(String(said.detail)))
@@ -91,10 +96,14 @@ async function deleteSome(calls: MasterCalls, {db, space}: SpaceName, which: obj
         hint: sentence`delete the parts one after the other`,
       })
     if (before === 0 && outcome === 'rejected') throw thrown
-    throw new CodedError(errorName, sentence`stopped after at least ${before} documents were deleted: ${said.detail}`, {
-      outcome: 'unknown',
-      hint: sentence`to delete the rest, run the command again`,
-      cause: thrown,
-    })
+    throw new CodedError(
+      errorName,
+      sentence`stopped after at least ${before + deleted} documents were deleted: ${said.detail}`,
+      {
+        outcome: 'unknown',
+        hint: sentence`to delete the rest, run the command again`,
+        cause: thrown,
+      },
+    )
   }
 }
