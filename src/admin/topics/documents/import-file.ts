@@ -74,8 +74,7 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   const build = builderFor(file, schema, options, (await takeBase64(session, routers)) ? vectorBase64 : vectorArray)
   if (isFile) await checkLengths(env, path, options)
 
-  const subject = `${resolve(path)}\n${db}/${space} at ${routers[0]}`
-  const statePath = isFile ? transferStatePath(session.options.stateDirectory, 'imports', subject) : null
+  const statePath = isFile ? await statePathOf(session, `${resolve(path)}\n${db}/${space}`, routers) : null
   const mayBegin = !options.resume || !isFirst || schema.documents === 0
   const start = await startingState(env, {path, statePath, mayBegin}, options)
   const ledger = new ImportLedger(env, file, statePath, start)
@@ -241,4 +240,19 @@ function interrupted(thrown: unknown, {rows, refused}: ImportState, isFile: bool
       ? sentence`${rows} rows are done; to continue, run the same command with --resume`
       : joined([done, ...(said.hint === undefined ? [] : [said.hint])], '; ')
   return new CodedError(errorName, said.detail, {cause: thrown, hint})
+}
+
+/**
+ * The state is named after the cluster, because a lost router may be what has interrupted the import. It is named after a
+ * router if the target has nothing else, and by earlier versions.
+ */
+async function statePathOf(session: Session, subject: string, routers: readonly string[]): Promise<string> {
+  const {target, connections, options, env} = session
+  const hasOnlyRouters = target.routers !== null && target.conf === null && target.etcd === null
+  const cluster = hasOnlyRouters ? [] : [`${await connections.place()}, cluster ${await session.cluster()}`]
+  const paths = [...cluster, ...routers].map((at) =>
+    transferStatePath(options.stateDirectory, 'imports', `${subject} at ${at}`),
+  )
+  for (const path of paths) if (await env.disk.exists(path)) return path
+  return paths[0] ?? ''
 }
