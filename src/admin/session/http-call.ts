@@ -3,7 +3,8 @@
  * only a few requests.
  */
 import {Buffer} from 'node:buffer'
-import type {IncomingMessage} from 'node:http'
+import type {ClientRequest, IncomingMessage} from 'node:http'
+import {systemClock} from '../../env/clock.js'
 
 export interface HttpTls {
   readonly ca: Buffer | null
@@ -22,6 +23,8 @@ export interface HttpCall {
   readonly signal: AbortSignal
   /** The call fails if the server is silent for this long. */
   readonly silenceMs?: number
+  /** For work of any length: while the reply is outstanding, the server is probed this often, and has as long to answer. */
+  readonly probeMs?: number
 }
 
 export interface HttpReply {
@@ -35,7 +38,10 @@ export interface HttpReply {
 const bodyBytesMax = 256 * 1024 * 1024
 
 /** Rejects if no complete reply arrives; the error's `code` names the reason. */
-export async function httpCall(url: string, {headers, body, tls, silenceMs, ...how}: HttpCall): Promise<HttpReply> {
+export async function httpCall(
+  url: string,
+  {headers, body, tls, silenceMs, probeMs, ...how}: HttpCall,
+): Promise<HttpReply> {
   const {request} = url.startsWith('https:') ? await import('node:https') : await import('node:http')
   const secure = tls === null ? {} : tlsOptions(tls)
   // Node announces the body of a DELETE only if its length is given.
@@ -47,8 +53,20 @@ export async function httpCall(url: string, {headers, body, tls, silenceMs, ...h
     })
     call.on('error', reject)
     if (silenceMs !== undefined) call.on('timeout', () => call.destroy())
+    if (probeMs !== undefined)
+      endIfSilent(call, `${new URL(url).origin}/?probe`, {...how, headers, tls, silenceMs: probeMs})
     call.end(body ?? undefined)
   })
+}
+
+/** Nothing else ends a call to a frozen server. One that refuses the probe may be finishing its requests before it stops. */
+function endIfSilent(call: ClientRequest, url: string, probe: Omit<HttpCall, 'body'> & {silenceMs: number}): void {
+  const timer = systemClock.after(probe.silenceMs, async () => {
+    const failure = await httpCall(url, {...probe, method: 'GET', body: null}).then(() => null, Object)
+    if (failure !== null && failure.code !== 'ECONNREFUSED') call.destroy(new Error('no response, not even to a probe'))
+    else if (!call.destroyed) endIfSilent(call, url, probe)
+  })
+  call.once('close', () => timer.cancel())
 }
 
 async function readAll(reply: IncomingMessage): Promise<string> {

@@ -12,6 +12,7 @@ import {sentence} from '../../entity/sentence.js'
 import {CodedError, networkReason} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf, etcdUnreachable} from '../../errors/codes.js'
 import {neverSent} from '../../errors/never-sent.js'
+import {killedByOperator, passingErrors} from '../../errors/passing-errors.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
 import {objectOrNull} from './loose-json.js'
@@ -43,9 +44,12 @@ export interface MasterCallsOptions {
 
 /** The timeout of the probe for one master. The first master that answers in time is asked first. */
 const probeMs = 1_000
+/** As `probeMs` of `HttpCall`. A frozen router is noticed in twice this time, well before an import gives up. */
+export const routerProbeMs = 15_000
+const documentReads = /^\/document\/(?:search|query|scroll|count)$/
 
 export class MasterCalls {
-  /** The master that answered the last probe. */
+  /** The master that answered the last probe, or the router that answered last. */
   #responsive: string | null = null
 
   constructor(private readonly options: MasterCallsOptions) {}
@@ -65,23 +69,34 @@ export class MasterCalls {
     const isChange = method !== 'GET' && kind === 'master'
     const failures: string[] = []
     let mayHaveActed = false
-    if (kind === 'master' && masters.length > 1) await this.#probe(signal)
+    const isRead = method === 'GET' || documentReads.test(path)
+    if (masters.length > 1 && (kind === 'master' || this.#responsive === null)) await this.#probe(signal)
     for (const master of this.#inOrder()) {
       onAsk?.(`${method} ${master}${path}`)
       const text = body === undefined ? null : stringifyJson(body)
       try {
         const url = `${master}${this.#withTimeout(path)}`
-        const reply = await httpCall(url, {method, headers, body: text, tls, signal})
+        const reply = await httpCall(url, {
+          method,
+          headers,
+          body: text,
+          tls,
+          signal,
+          ...(kind === 'router' && {probeMs: routerProbeMs}),
+        })
         const envelope = envelopeIn(reply)
+        if (envelope?.code === 0 && kind === 'router') this.#responsive = master
         if (envelope !== null) return {master, data: dataOf(reply.status, envelope, isChange), clockMs: reply.clockMs}
         failures.push(
           `${master}: status ${reply.status}, ${reply.status === 503 ? 'it may be stopping' : `not a ${kind}`}`,
         )
       } catch (thrown) {
-        if (thrown instanceof CodedError) throw thrown
+        // A router may fail only because it is cut off from the servers.
+        const hasNext = kind === 'router' && isRead && failures.length + 1 < masters.length
+        if (thrown instanceof CodedError && !(hasNext && isPassing(thrown))) throw thrown
         signal.throwIfAborted()
         failures.push(`${master}: ${networkReason(thrown)}`)
-        mayHaveActed = method !== 'GET' && !neverSent.includes((thrown as NodeJS.ErrnoException).code ?? '')
+        mayHaveActed = !isRead && !neverSent.includes((thrown as NodeJS.ErrnoException).code ?? '')
         if (mayHaveActed) break
       }
     }
@@ -114,6 +129,10 @@ export class MasterCalls {
     if (leftMs === null || /[?&]timeout=/.test(path)) return path
     return `${path}${path.includes('?') ? '&' : '?'}timeout=${Math.max(1, Math.ceil(leftMs))}`
   }
+}
+
+function isPassing({errorName, detail}: CodedError): boolean {
+  return passingErrors.has(errorName) && !detail.includes(killedByOperator)
 }
 
 interface Envelope {

@@ -5,8 +5,10 @@
 import {createServer, type RequestListener, type Server} from 'node:http'
 import type {AddressInfo} from 'node:net'
 import {afterEach, describe, expect, test} from 'vitest'
+import {httpCall} from '../../../src/admin/session/http-call.js'
 import {MasterCalls} from '../../../src/admin/session/master-calls.js'
 import {CodedError} from '../../../src/errors/coded-error.js'
+import {errorCodes} from '../../../src/errors/codes.js'
 import {faultOf} from '../../../src/http/envelope.js'
 
 const servers: Server[] = []
@@ -45,6 +47,46 @@ test('a frozen master gets one probe without credentials, and the next master ge
   expect((await masters.call('POST', '/dbs/a')).master).toBe(healthy.url)
   expect((await masters.get('/dbs')).master).toBe(healthy.url)
   expect(frozen.asked).toEqual(['GET /?probe undefined'])
+})
+
+describe('of several routers', () => {
+  const routers = (masters: readonly string[]) =>
+    new MasterCalls({
+      masters,
+      kind: 'router',
+      user: 'root',
+      password: '',
+      tls: null,
+      signal: new AbortController().signal,
+    })
+
+  test.each([
+    ['is frozen', 'frozen'],
+    ['drops the connection', drops],
+    ['does not reach the servers', respondsWith({code: errorCodes.CALL_RPCCLIENT_FAILED.code, msg: 'no connection'})],
+  ] as const)('one that %s is asked once, and the next one answers the reads', async (_, behaviour) => {
+    const [faulty, healthy] = [await master(behaviour), await master(respondsWith({code: 0}))]
+    const both = routers([faulty.url, healthy.url])
+    for (const verb of ['scroll', 'count'])
+      expect((await both.call('POST', `/document/${verb}`, {})).master).toBe(healthy.url)
+    expect(faulty.asked).toHaveLength(1)
+  })
+
+  test('no second one gets a write that may have happened', async () => {
+    const [faulty, healthy] = [await master(drops), await master(respondsWith({code: 0}))]
+    const deletion = routers([faulty.url, healthy.url]).call('POST', '/document/delete', {})
+    await expect(deletion).rejects.toMatchObject({outcome: 'unknown'})
+    expect(healthy.asked).toEqual([])
+  })
+})
+
+test('a call of any length ends if its server does not answer probes', async () => {
+  const signal = new AbortController().signal
+  const ask = (url: string, probeMs: number) =>
+    httpCall(url, {method: 'GET', headers: {}, body: null, tls: null, signal, probeMs})
+  await expect(ask((await master('frozen')).url, 20)).rejects.toThrow('not even to a probe')
+  const slow = await master((_, response) => setTimeout(() => response.end('done'), 2_500))
+  expect((await ask(`${slow.url}/work`, 1_000)).body).toBe('done')
 })
 
 test('a master that does not reach etcd gets requests only if no other one responds', async () => {

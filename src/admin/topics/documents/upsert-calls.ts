@@ -13,7 +13,7 @@ import {errorNameOf} from '../../../errors/codes.js'
 import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
 import {type HttpReply, httpCall} from '../../session/http-call.js'
 import {objectsAmong} from '../../session/loose-json.js'
-import {envelopeIn, type MasterCallsOptions, refusedAccount} from '../../session/master-calls.js'
+import {envelopeIn, type MasterCallsOptions, refusedAccount, routerProbeMs} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {BuiltDocument} from './document-builder.js'
@@ -41,6 +41,8 @@ export interface UpsertCallsOptions
 const stallMsMax = 60_000
 const backoffMs = {first: 250, max: 5_000}
 const answerTimeoutMs = 60_000
+/** A router that has not answered gets no batch for this long, if there are others. */
+const avoidedMs = 300_000
 
 type Item = Readonly<Record<string, unknown>>
 
@@ -52,6 +54,7 @@ type Answer =
 export class UpsertCalls<D extends SentDocument = BuiltDocument> {
   readonly #headers: Readonly<Record<string, string>>
   readonly #head: string
+  readonly #avoidedUntilMs = new Map<string, number>()
   #turn = 0
   #takenAtMs: number
 
@@ -115,17 +118,28 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
 
   async #send(documents: readonly SentDocument[]): Promise<Answer> {
     const {routers, tls, signal, clock, window} = this.options
-    const router = routers[this.#turn++ % routers.length] ?? ''
+    const answering = routers.filter((one) => (this.#avoidedUntilMs.get(one) ?? 0) <= clock.nowMs())
+    const choice = answering.length > 0 ? answering : routers
+    const router = choice[this.#turn++ % choice.length] ?? ''
     const body = `${this.#head}${documents.map(({json}) => json).join(',')}]}`
     const startedAtMs = clock.nowMs()
     try {
       const url = `${router}/document/upsert?timeout=${answerTimeoutMs}`
-      const reply = await httpCall(url, {method: 'POST', headers: this.#headers, body, tls, signal})
+      const reply = await httpCall(url, {
+        method: 'POST',
+        headers: this.#headers,
+        body,
+        tls,
+        signal,
+        probeMs: routerProbeMs,
+      })
+      this.#avoidedUntilMs.delete(router)
       window.noteAnswer((clock.nowMs() - startedAtMs) / documents.length)
       return answerIn(reply)
     } catch (thrown) {
       if (thrown instanceof CodedError) throw thrown
       signal.throwIfAborted()
+      this.#avoidedUntilMs.set(router, clock.nowMs() + avoidedMs)
       return {type: 'delayed', reason: `${router}: ${(thrown as Error).message}`}
     }
   }
