@@ -76,9 +76,12 @@ export class RouterRequests {
     try {
       for (;;) {
         signal?.throwIfAborted()
+        const turn = this.#turn
         const result = await attempt(Math.max(1, Math.ceil(endsAtMs - env.clock.nowMs())))
         if (!isFailure(result)) return result
         const {error, isPassing, waitMs} = result
+        // The router may be the one that is cut off from the servers.
+        if (isPassing && waitMs === null) this.#moveOn(turn)
         if (error.outcome === 'unknown') inDoubt = error
         if (error.detail.includes(killedByOperator)) throw error
         if (!isPassing || env.clock.nowMs() + (waitMs ?? 0) >= endsAtMs) throw error
@@ -102,19 +105,20 @@ export class RouterRequests {
     return data
   }
 
+  /** Concurrent failures at one router advance the turn only once, or they could lead back to that router. */
+  #moveOn(failedTurn: number): void {
+    this.#turn = Math.max(this.#turn, failedTurn + 1)
+  }
+
   async #send<T>(kind: Kind, method: Method, path: string, body: string | undefined, leftMs: number) {
     const {signal} = this.options
     const doubt = kind === 'read' ? 'rejected' : 'unknown'
     const turn = this.#turn
     const router = (this.routers[turn % this.routers.length] ?? '').replace(/\/+$/, '')
-    // Concurrent failures at one router advance the turn only once, or they could lead back to that router.
-    const moveOn = () => {
-      this.#turn = Math.max(this.#turn, turn + 1)
-    }
     const send = async (signal: AbortSignal) => {
       const request = {method, headers: this.#headers, signal, ...(body === undefined ? {} : {body})}
       const response = await fetch(`${router}${path}?timeout=${leftMs}`, request)
-      if ([502, 503, 504].includes(response.status)) moveOn()
+      if ([502, 503, 504].includes(response.status)) this.#moveOn(turn)
       const waitSeconds = Number(response.headers.get('retry-after') ?? Number.NaN)
       const waitMs = Number.isFinite(waitSeconds) ? waitSeconds * 1_000 : null
       return answerIn<T>(response.status, await response.text(), waitMs, doubt)
@@ -124,7 +128,7 @@ export class RouterRequests {
       return await withTimeout({clock: env.clock, signal}, leftMs + 1_000, send)
     } catch (thrown) {
       signal?.throwIfAborted()
-      moveOn()
+      this.#moveOn(turn)
       const {code = '', message = String(thrown)} = reasonOf(thrown)
       const isHarmless = neverSent.includes(code)
       const outcome = isHarmless ? 'rejected' : doubt
