@@ -80,12 +80,13 @@ export class RouterRequests {
         const result = await attempt(Math.max(1, Math.ceil(endsAtMs - env.clock.nowMs())))
         if (!isFailure(result)) return result
         const {error, isPassing, waitMs} = result
-        // The router may be the one that is cut off from the servers.
-        if (isPassing && waitMs === null) this.#moveOn(turn)
         if (error.outcome === 'unknown') inDoubt = error
         if (error.detail.includes(killedByOperator)) throw error
-        if (!isPassing || env.clock.nowMs() + (waitMs ?? 0) >= endsAtMs) throw error
-        await (waitMs === null ? backOff.wait(signal) : env.clock.sleep(waitMs, signal))
+        if (!isPassing || (waitMs !== null && env.clock.nowMs() + waitMs >= endsAtMs)) throw error
+        if (env.clock.nowMs() < endsAtMs)
+          await (waitMs === null ? backOff.wait(signal) : env.clock.sleep(waitMs, signal))
+        // The router may be cut off from the servers. An election is over sooner, and the next router may be worse.
+        if (endsAtMs - env.clock.nowMs() < timeoutMs / 2) this.#moveOn(turn)
         if (env.clock.nowMs() >= endsAtMs) throw error
       }
     } catch (cause) {

@@ -80,6 +80,16 @@ describe('a request that does no harm is repeated', () => {
     expect(await new Client([first.url, second.url]).space('db', 'space').search({vectors})).toHaveLength(1)
   })
 
+  test('at the same router after one failure of a partition, and at the next one if it keeps failing', async () => {
+    const [first, second] = [await router(noLeader, found, noLeader), await router(found)]
+    const space = new Client([first.url, second.url], {timeoutMs: 2_000}).space('db', 'space')
+    await space.search({vectors})
+    expect(second.sent).toEqual([])
+    // This one may run out of time before it has asked the next router.
+    await space.search({vectors}).catch(() => {})
+    expect(await space.search({vectors})).toHaveLength(1)
+  })
+
   test('until its time is over', async () => {
     const {url} = await router(noLeader)
     const search = new Client(url, {timeoutMs: 300}).space('db', 'space').search({vectors})
