@@ -76,7 +76,9 @@ test('an import that was killed still counts the rows that later ones replace', 
   })
   await killing
   expect(killed.code).toBeNull()
-  expect((await importing(...command, '--resume')).body.data).toMatchObject([
+  // It is resumed through another address, as after the loss of a router.
+  const other = ['--router', cluster.routers[0]?.url.replace('127.0.0.1', 'localhost') ?? '']
+  expect((await importing(...command, '--resume', ...other)).body.data).toMatchObject([
     {rows: 30_000, written: 20_000, replaced: 10_000},
   ])
   expect((await count()) - before).toBe(20_000)

@@ -14,6 +14,7 @@ import {joined, sentence} from '../../../entity/sentence.js'
 import {CodedError, toCodedError} from '../../../errors/coded-error.js'
 import type {Row} from '../../../formats/row-source.js'
 import type {Session} from '../../session/session.js'
+import {cachePath} from '../entities/master-request.js'
 import {type BuiltDocument, builderFor, type DocumentBuilder, type RowFault} from './document-builder.js'
 import type {DocumentSchema} from './document-schema.js'
 import {ImportLedger, type ImportState, type RefusedRow, startingState} from './import-ledger.js'
@@ -21,7 +22,7 @@ import type {ImportOptions} from './import-options.js'
 import type {ImportedFile} from './import-totals.js'
 import type {OpenedFile} from './opened-file.js'
 import {OrderedUpserts} from './ordered-upserts.js'
-import {takeBase64} from './router-calls.js'
+import {routerCalls, takeBase64} from './router-calls.js'
 import type {DocumentEmbedding} from './text/document-embedding.js'
 import {transferStatePath} from './transfer-state.js'
 import {UpsertCalls} from './upsert-calls.js'
@@ -74,7 +75,7 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   const build = builderFor(file, schema, options, (await takeBase64(session, routers)) ? vectorBase64 : vectorArray)
   if (isFile) await checkLengths(env, path, options)
 
-  const statePath = isFile ? await statePathOf(session, `${resolve(path)}\n${db}/${space}`, routers) : null
+  const statePath = isFile ? await statePathOf(session, job) : null
   const mayBegin = !options.resume || !isFirst || schema.documents === 0
   const start = await startingState(env, {path, statePath, mayBegin}, options)
   const ledger = new ImportLedger(env, file, statePath, start)
@@ -243,16 +244,16 @@ function interrupted(thrown: unknown, {rows, refused}: ImportState, isFile: bool
 }
 
 /**
- * The state is named after the cluster, because a lost router may be what has interrupted the import. It is named after a
- * router if the target has nothing else, and by earlier versions.
+ * The state is named after the uuid of the space, because a lost router may be what has interrupted the import. It is named
+ * after a router if the routers do not tell a uuid, and by earlier versions.
  */
-async function statePathOf(session: Session, subject: string, routers: readonly string[]): Promise<string> {
-  const {target, connections, options, env} = session
-  const hasOnlyRouters = target.routers !== null && target.conf === null && target.etcd === null
-  const cluster = hasOnlyRouters ? [] : [`${await connections.place()}, cluster ${await session.cluster()}`]
-  const paths = [...cluster, ...routers].map((at) =>
-    transferStatePath(options.stateDirectory, 'imports', `${subject} at ${at}`),
-  )
-  for (const path of paths) if (await env.disk.exists(path)) return path
+async function statePathOf(session: Session, {file, schema: {db, space}, routers}: FileImport): Promise<string> {
+  const calls = await routerCalls(session, routers)
+  const {data} = await calls.get(cachePath(db, space)).catch(() => ({data: null}))
+  const paths = [Object(data).uuid || [], routers].flat().map((at) => {
+    const subject = `${resolve(file.path)}\n${db}/${space} at ${at}`
+    return transferStatePath(session.options.stateDirectory, 'imports', subject)
+  })
+  for (const path of paths) if (await session.env.disk.exists(path)) return path
   return paths[0] ?? ''
 }
