@@ -69,6 +69,7 @@ export class MasterCalls {
     const isChange = method !== 'GET' && kind === 'master'
     const failures: string[] = []
     let mayHaveActed = false
+    let refusal: CodedError | null = null
     const isRead = method === 'GET' || documentReads.test(path)
     if (masters.length > 1 && (kind === 'master' || this.#responsive === null)) await this.#probe(signal)
     for (const master of this.#inOrder()) {
@@ -92,14 +93,15 @@ export class MasterCalls {
         )
       } catch (thrown) {
         // A router may fail only because it is cut off from the servers.
-        const hasNext = kind === 'router' && isRead && failures.length + 1 < masters.length
-        if (thrown instanceof CodedError && !(hasNext && isPassing(thrown))) throw thrown
+        if (thrown instanceof CodedError && !(kind === 'router' && isRead && isPassing(thrown))) throw thrown
+        if (thrown instanceof CodedError) refusal = thrown
         signal.throwIfAborted()
         failures.push(`${master}: ${networkReason(thrown)}`)
         mayHaveActed = !isRead && !neverSent.includes((thrown as NodeJS.ErrnoException).code ?? '')
         if (mayHaveActed) break
       }
     }
+    if (refusal !== null) throw refusal
     const detail = sentence`no ${kind} responded to ${method} ${path}: ${failures.join('; ')}`
     const hint =
       mayHaveActed && kind === 'master'

@@ -41,7 +41,7 @@ export interface UpsertCallsOptions
 const stallMsMax = 60_000
 const backoffMs = {first: 250, max: 5_000}
 const answerTimeoutMs = 60_000
-/** A router that has not answered gets no batch for this long, if there are others. */
+/** A router that has hung gets no batch for this long, if there are others. */
 const avoidedMs = 300_000
 
 type Item = Readonly<Record<string, unknown>>
@@ -139,7 +139,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     } catch (thrown) {
       if (thrown instanceof CodedError) throw thrown
       signal.throwIfAborted()
-      this.#avoidedUntilMs.set(router, clock.nowMs() + avoidedMs)
+      if (clock.nowMs() - startedAtMs >= routerProbeMs) this.#avoidedUntilMs.set(router, clock.nowMs() + avoidedMs)
       return {type: 'delayed', reason: `${router}: ${(thrown as Error).message}`}
     }
   }
