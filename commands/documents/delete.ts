@@ -42,7 +42,7 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
     }
     const shownId = await spaceId().catch(() => undefined)
     const {filters} = await this.selection(schema, this.flags)
-    const onlyIds = {filters: null, fields: ['_id'], hasVectors: false}
+    const onlyIds = {filters: null, fields: ['_id'], hasVectors: false, isCurrent: true}
     const matches =
       filters === null
         ? (await getDocuments(calls, schema, ids, onlyIds)).length

@@ -88,7 +88,8 @@ _SCORE is the squared distance for the metric L2 and the number of differing bit
     })
     const warnings = failed.map(({partition, reason}) => sentence`partition ${partition} did not answer: ${reason}`)
     if (isExplained) {
-      if (explained !== null) return {rows: explained, source: null, warnings, view: explainedSearchView}
+      if (explained !== null)
+        return {rows: explained, source: null, warnings: [...warnings, ...gaps], view: explainedSearchView}
       throw new CodedError('METHOD_NOT_IMPLEMENT', sentence`the routers cannot explain a search`, {
         hint: sentence`they run an older version or original Vearch: vearchctl context test`,
       })

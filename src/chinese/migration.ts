@@ -22,8 +22,8 @@ export const migrationChinese = {
     '源集群中 {2} 的 {1} 个分区里只有 {0} 个的主副本有响应',
   'only {} of the {} partitions of {} in the target have a leader that answers':
     '目标集群中 {2} 的 {1} 个分区里只有 {0} 个的主副本有响应',
-  '{} was written during the comparison: stop its writers, and migrate again':
-    '比较期间 {0} 有写入：请停止写入后再次迁移',
+  '{} was written or elected a leader during the comparison: stop its writers, and migrate again':
+    '比较期间 {0} 有写入或发生了选举：请停止写入后再次迁移',
   '{}: the source has {} ids in more than one partition, and the target one document for each':
     '{0}：源集群有 {1} 个 id 存在于多个分区，目标集群每个 id 只有一个文档',
   '{}: the source reports {} documents, but has given {}': '{0}：源集群报告 {1} 个文档，但只读到 {2} 个',

@@ -151,7 +151,11 @@ async function makeOwnedChange(target: Session, writer: GuardedWriter, change: M
 }
 
 async function makeChange(target: Session, writer: GuardedWriter, change: MigrationChange): Promise<void> {
-  if (!('key' in change)) return void (await sendRequests(target, writer, [{...change, action: 'migrate'}]))
+  if (!('key' in change)) {
+    const {warnings} = await sendRequests(target, writer, [{...change, action: 'migrate'}])
+    for (const warning of warnings) target.warn(warning)
+    return
+  }
   const {key, modRevision, value} = change
   const before = await (await target.readAnew()).get(key)
   if ((before?.modRevision ?? 0) !== modRevision)

@@ -1,8 +1,11 @@
 /** Asks both clusters for the nearest documents of some that they have. The target searches exactly, because an index may miss hits. */
+
 import {compareScores} from '../../../engine/metric.js'
 import {hasVectorIndexOn} from '../../../engine/space-indexes.js'
 import {vectorFields} from '../../../engine/vectors/vector-field.js'
 import type {MetricType} from '../../../entity/field.js'
+import {sentence} from '../../../entity/sentence.js'
+import {CodedError} from '../../../errors/coded-error.js'
 import {documentPage} from '../documents/document-pages.js'
 import type {OpenSpace} from '../documents/open-space.js'
 import {type DocumentRecord, type SearchOptions, searchDocuments} from '../documents/read-documents.js'
@@ -42,19 +45,30 @@ export async function compareSearches(
         // Vearch orders hits by the metric that is named, and not by the default of the index.
         ...(metric === 'Hamming' ? {} : {indexParams: {metric_type: metric}}),
       }
-      const hitsOf = async ({calls, schema}: OpenSpace, how: SearchOptions) =>
-        (await patiently(() => searchDocuments(calls, schema, how))).documents
       // Vearch's exact search in an HNSW index may use the wrong metric, so it searches the graph thoroughly.
       const ofSource =
         isOfVearch && type === 'HNSW'
           ? {...search, isExact: false, indexParams: {metric_type: metric, efSearch}}
           : search
-      const [there, here] = await Promise.all([hitsOf(source, ofSource), hitsOf(target, search)])
+      const [there, here] = await Promise.all([
+        patiently(() => allHits(source, ofSource)),
+        patiently(() => allHits(target, search)),
+      ])
       const squares = feature.reduce((sum, element) => sum + element * element, 0)
       if (agree(there, here, metric, squares)) sameSearches++
     }
   }
   return {searches, sameSearches}
+}
+
+/** A partial answer would look like a difference. */
+async function allHits({calls, schema}: OpenSpace, how: SearchOptions) {
+  const {documents, failed} = await searchDocuments(calls, schema, how)
+  if (failed[0] === undefined) return documents
+  throw new CodedError(
+    'SERVICE_UNAVAILABLE',
+    sentence`partition ${failed[0].partition} did not answer: ${failed[0].reason}`,
+  )
 }
 
 /** Every hit of the source is among the exact ones with the same score, unless it is no better than the last of these. */

@@ -29,7 +29,7 @@ export interface MigrationRow extends SearchComparison, Readonly<DifferenceCount
   readonly documents: number
   readonly written: number
   readonly deleted: number
-  /** `behind`: the source was written during the comparison, so nothing is proven. */
+  /** `behind`: the source was written or elected a leader during the comparison, so nothing is proven. */
   readonly verdict: 'equal' | 'behind' | 'different'
 }
 
@@ -124,7 +124,7 @@ export class SpaceMigration {
     const after = await this.#states()
     const isBehind = after.source.logs !== before.source.logs
     const faults = isBehind
-      ? [sentence`${space} was written during the comparison: stop its writers, and migrate again`]
+      ? [sentence`${space} was written or elected a leader during the comparison: stop its writers, and migrate again`]
       : this.#faults(compared, after.source, searched)
     const {missing, differing, extra: deleted} = copied.found
     const verdict = isBehind ? 'behind' : faults.length > 0 ? 'different' : 'equal'
