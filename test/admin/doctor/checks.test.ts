@@ -789,7 +789,14 @@ const rows: readonly Row[] = [
       cluster.changeInfo(1, 1, {index_build_state: {}})
     },
     ['partition 1'],
-    nothing,
+    [
+      'that of an added field',
+      (cluster) => {
+        const field_changes = {version: 1, added: {v: 1}, dropped_vectors: {}}
+        cluster.editSpace({indexes: [{name: 'gamma', type: 'FLAT', field_name: 'v'}], field_changes})
+        cluster.changeInfo(1, 1, {index_build_state: {}})
+      },
+    ],
   ],
   [
     'many documents without an index',

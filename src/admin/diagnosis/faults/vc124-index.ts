@@ -50,8 +50,9 @@ export const vc124 = doctorCheck({
   },
 })
 
-/** The name of an index that the space lists and the replica lacks. */
+/** The name of an index that the space lists and the replica lacks. That of an added field comes with the next call of a router. */
 function droppedIndex({listing}: ObservedPartition, {index_build_state: states, catching_up}: PartitionInfo) {
   if (states === undefined || catching_up) return undefined
-  return listing?.space.value.indexes?.find(({name}) => name && !(name in states))?.name
+  const {indexes = [], field_changes: changes} = listing?.space.value ?? {}
+  return indexes.find(({name, field_name = ''}) => name && !(name in states) && !changes?.added[field_name])?.name
 }
