@@ -82,8 +82,8 @@ export const commandsChinese = {
   'key {} does not exist': '键 {0} 不存在',
   'check the current value: vearchctl meta get {}': '查看当前值：vearchctl meta get {0}',
   'your text is saved in {}': '您编辑的内容保存在 {0}',
-  'router {} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget':
-    '路由节点 {0} 未注册：如果它在运行，则它无法连接 etcd，在恢复连接前会忽略此更改；如果它已永久下线：vearchctl router forget',
+  'router {} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget {}':
+    '路由节点 {0} 未注册：如果它在运行，则它无法连接 etcd，在恢复连接前会忽略此更改；如果它已永久下线：vearchctl router forget {1}',
   'stored, but a server does not use it yet, and will when it is started: {}':
     '已保存，但有服务器尚未使用，它启动后会使用：{0}',
   '{} has no records of cluster {}, only of {}': '{0} 中没有集群 {1} 的记录，只有 {2} 的',

@@ -32,7 +32,7 @@ export abstract class RequestCommand<C extends Parameters> extends BaseCommand<C
       // Not a warning of the result: a router that has crashed must not change the exit code of every command.
       for (const router of routers)
         notify(
-          `${warning}: ${say`router ${router} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget`}`,
+          `${warning}: ${say`router ${router} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget ${router}`}`,
         )
       return shown(sent, requestView)
     })

@@ -213,11 +213,13 @@ function processRoutes({options, unreachedServers}: Router): RouteSpec[] {
 /** The paths of a master's routes, except those for the cluster's own processes. */
 const proxiedPaths = [
   '/servers',
+  '/servers/*',
   '/partitions',
   '/partitions/*',
   '/schedule/*',
   '/meta/*',
   '/routers',
+  '/routers/*',
   '/dbs',
   '/dbs/*',
   '/backup/*',

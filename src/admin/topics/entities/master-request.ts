@@ -107,9 +107,9 @@ export async function sendRequests(
  */
 export async function routersThatMayMiss(session: Session, requests: readonly MasterRequest[]): Promise<string[]> {
   if (requests.every(({method, path}) => method === 'POST' || path.startsWith('/backup/'))) return []
-  const ask = async (late: AbortSignal) =>
-    (await session.masters()).call('GET', '/routers/unregistered', undefined, late)
-  const {data} = await withTimeout(session.env, 1_000, ask).catch(() => ({data: null}))
+  const masters = await session.masters()
+  const ask = (late: AbortSignal) => masters.call('GET', '/routers/unregistered', undefined, late)
+  const {data} = await withTimeout(session.env, 3_000, ask).catch(() => ({data: null}))
   return Array.isArray(data) ? data.map(String) : []
 }
 
