@@ -261,9 +261,14 @@ export class RunningTask {
 
   /** Fencing: throws if this master's lease has expired, because others may then have deleted what the task has stored. */
   async assertClaimed(call: Call): Promise<void> {
+    if (!(await this.isClaimed(call))) throw new CodedError('CANCELED', interrupted)
+  }
+
+  /** A claim that was lost does not come back. */
+  async isClaimed(call: Call): Promise<boolean> {
     const read = () => this.dependencies.repository.store.get(this.claim, writing)
     const claim = await persistently(this.dependencies, {what: 'the metadata', waits: this.waits}, call, read)
-    if (claim === null) throw new CodedError('CANCELED', interrupted)
+    return claim !== null
   }
 
   /** Runs a part of the task. If it throws, the task is recorded as failed and the error is rethrown. */

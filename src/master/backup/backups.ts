@@ -84,8 +84,8 @@ export class Backups {
         space: stored,
         partitions,
       }
-      await persistently(this.dependencies, {what: 'the storage', waits: task.waits}, own, async () => {
-        await task.assertClaimed(own)
+      await this.#atStorage(task, own, async () => {
+        if (!(await task.isClaimed(own))) return
         // This store has no signal: an abandoned write of the record could take effect after the claim has ended.
         await writeBackup(openObjectStore(request.storage, this.env), name, backup, own.signal)
       })
@@ -129,6 +129,11 @@ export class Backups {
       if (removed > 0) await forget()
       return removed
     })
+  }
+
+  /** Repeats the work while the storage is away. */
+  #atStorage<T>({waits}: RunningTask, call: Call, work: () => Promise<T>): Promise<T> {
+    return persistently(this.dependencies, {what: 'the storage', waits}, call, work)
   }
 
   async #newVersion(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined): Promise<string> {
@@ -185,12 +190,7 @@ export class Backups {
       const schemas = new Map<string, Space>()
       for (const {state} of partitions) {
         const read = () => readStoredPartition(blocks, state)
-        const {space: found} = await persistently(
-          this.dependencies,
-          {what: 'the storage', waits: task.waits},
-          call,
-          read,
-        )
+        const {space: found} = await this.#atStorage(task, call, read)
         schemas.set(stringifyJson([found.fields, found.indexes, found.field_changes]), found)
       }
       const [schema] = schemas.values()
