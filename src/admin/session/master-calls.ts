@@ -70,6 +70,7 @@ export class MasterCalls {
     const failures: string[] = []
     let mayHaveActed = false
     let refusal: CodedError | null = null
+    const probing = kind === 'router' && {probeMs: routerProbeMs}
     const isRead = method === 'GET' || documentReads.test(path)
     if (masters.length > 1 && (kind === 'master' || this.#responsive === null)) await this.#probe(signal)
     for (const master of this.#inOrder()) {
@@ -77,14 +78,7 @@ export class MasterCalls {
       const text = body === undefined ? null : stringifyJson(body)
       try {
         const url = `${master}${this.#withTimeout(path)}`
-        const reply = await httpCall(url, {
-          method,
-          headers,
-          body: text,
-          tls,
-          signal,
-          ...(kind === 'router' && {probeMs: routerProbeMs}),
-        })
+        const reply = await httpCall(url, {method, headers, body: text, tls, signal, ...probing})
         const envelope = envelopeIn(reply)
         if (envelope?.code === 0 && kind === 'router') this.#responsive = master
         if (envelope !== null) return {master, data: dataOf(reply.status, envelope, isChange), clockMs: reply.clockMs}

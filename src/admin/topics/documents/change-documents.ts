@@ -96,14 +96,8 @@ async function deleteSome(calls: MasterCalls, {db, space}: SpaceName, which: obj
         hint: sentence`delete the parts one after the other`,
       })
     if (before === 0 && outcome === 'rejected') throw thrown
-    throw new CodedError(
-      errorName,
-      sentence`stopped after at least ${before + deleted} documents were deleted: ${said.detail}`,
-      {
-        outcome: 'unknown',
-        hint: sentence`to delete the rest, run the command again`,
-        cause: thrown,
-      },
-    )
+    const detail = sentence`stopped after at least ${before + deleted} documents were deleted: ${said.detail}`
+    const hint = sentence`to delete the rest, run the command again`
+    throw new CodedError(errorName, detail, {outcome: 'unknown', hint, cause: thrown})
   }
 }

@@ -12,6 +12,7 @@ import {FieldType} from '../../../entity/field.js'
 import {parseJson} from '../../../entity/json.js'
 import {joined, sentence} from '../../../entity/sentence.js'
 import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import {passingErrors} from '../../../errors/passing-errors.js'
 import type {Row} from '../../../formats/row-source.js'
 import type {Session} from '../../session/session.js'
 import {cachePath} from '../entities/master-request.js'
@@ -247,9 +248,14 @@ function interrupted(thrown: unknown, {rows, refused}: ImportState, isFile: bool
  * The state is named after the uuid of the space, because a lost router may be what has interrupted the import. It is named
  * after a router if the routers do not tell a uuid, and by earlier versions.
  */
-async function statePathOf(session: Session, {file, schema: {db, space}, routers}: FileImport): Promise<string> {
+async function statePathOf(session: Session, {file, schema, routers, options}: FileImport): Promise<string> {
+  const {db, space} = schema
   const calls = await routerCalls(session, routers)
-  const {data} = await calls.get(cachePath(db, space)).catch(() => ({data: null}))
+  const {data} = await calls.get(cachePath(db, space)).catch((thrown: unknown) => {
+    // Otherwise the state would seem not to exist, and the hint would lead to a second import.
+    if (options.resume && passingErrors.has(toCodedError(thrown).errorName)) throw thrown
+    return {data: null}
+  })
   const paths = [Object(data).uuid || [], routers].flat().map((at) => {
     const subject = `${resolve(file.path)}\n${db}/${space} at ${at}`
     return transferStatePath(session.options.stateDirectory, 'imports', subject)

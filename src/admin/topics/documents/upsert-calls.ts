@@ -125,14 +125,8 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     const startedAtMs = clock.nowMs()
     try {
       const url = `${router}/document/upsert?timeout=${answerTimeoutMs}`
-      const reply = await httpCall(url, {
-        method: 'POST',
-        headers: this.#headers,
-        body,
-        tls,
-        signal,
-        probeMs: routerProbeMs,
-      })
+      const call = {method: 'POST', headers: this.#headers, body, tls, signal, probeMs: routerProbeMs} as const
+      const reply = await httpCall(url, call)
       this.#avoidedUntilMs.delete(router)
       window.noteAnswer((clock.nowMs() - startedAtMs) / documents.length)
       return answerIn(reply)
