@@ -1,3 +1,4 @@
+import type {CodedError} from './coded-error.js'
 import type {ErrorName} from './codes.js'
 
 /** Errors of documents that a later attempt may not have. */
@@ -10,3 +11,8 @@ export const passingErrors: ReadonlySet<string> = new Set<ErrorName>([
 
 /** In the message of a request that `requests kill` has ended. To repeat that request would undo the kill. */
 export const killedByOperator = 'was cancelled by an operator'
+
+/** Whether a request that has failed with this error is worth repeating. */
+export function isPassing({errorName, detail}: CodedError): boolean {
+  return passingErrors.has(errorName) && !detail.includes(killedByOperator)
+}

@@ -24,7 +24,7 @@ export interface HttpCall {
   /** The call fails if the server is silent for this long. */
   readonly silenceMs?: number
   /** For work of any length: while the reply is outstanding, the server is probed this often, and has as long to answer. */
-  readonly probeMs?: number
+  readonly probeEveryMs?: number
 }
 
 export interface HttpReply {
@@ -40,7 +40,7 @@ const bodyBytesMax = 256 * 1024 * 1024
 /** Rejects if no complete reply arrives; the error's `code` names the reason. */
 export async function httpCall(
   url: string,
-  {headers, body, tls, silenceMs, probeMs, ...how}: HttpCall,
+  {headers, body, tls, silenceMs, probeEveryMs, ...how}: HttpCall,
 ): Promise<HttpReply> {
   const {request} = url.startsWith('https:') ? await import('node:https') : await import('node:http')
   const secure = tls === null ? {} : tlsOptions(tls)
@@ -53,8 +53,8 @@ export async function httpCall(
     })
     call.on('error', reject)
     if (silenceMs !== undefined) call.on('timeout', () => call.destroy())
-    if (probeMs !== undefined)
-      endIfSilent(call, `${new URL(url).origin}/?probe`, {...how, headers, tls, silenceMs: probeMs})
+    if (probeEveryMs !== undefined)
+      endIfSilent(call, `${new URL(url).origin}/?probe`, {...how, headers, tls, silenceMs: probeEveryMs})
     call.end(body ?? undefined)
   })
 }

@@ -12,7 +12,7 @@ import {sentence} from '../../entity/sentence.js'
 import {CodedError, networkReason} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf, etcdUnreachable} from '../../errors/codes.js'
 import {neverSent} from '../../errors/never-sent.js'
-import {killedByOperator, passingErrors} from '../../errors/passing-errors.js'
+import {isPassing} from '../../errors/passing-errors.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
 import {objectOrNull} from './loose-json.js'
@@ -44,8 +44,8 @@ export interface MasterCallsOptions {
 
 /** The timeout of the probe for one master. The first master that answers in time is asked first. */
 const probeMs = 1_000
-/** As `probeMs` of `HttpCall`. A frozen router is noticed in twice this time, well before an import gives up. */
-export const routerProbeMs = 15_000
+/** A frozen router is noticed in twice this time, well before an import gives up. */
+export const routerProbeEveryMs = 15_000
 const documentReads = /^\/document\/(?:search|query|scroll|count)$/
 
 export class MasterCalls {
@@ -70,7 +70,7 @@ export class MasterCalls {
     const failures: string[] = []
     let mayHaveActed = false
     let refusal: CodedError | null = null
-    const probing = kind === 'router' && {probeMs: routerProbeMs}
+    const probing = kind === 'router' && {probeEveryMs: routerProbeEveryMs}
     const isRead = method === 'GET' || documentReads.test(path)
     if (masters.length > 1 && (kind === 'master' || this.#responsive === null)) await this.#probe(signal)
     for (const master of this.#inOrder()) {
@@ -125,10 +125,6 @@ export class MasterCalls {
     if (leftMs === null || /[?&]timeout=/.test(path)) return path
     return `${path}${path.includes('?') ? '&' : '?'}timeout=${Math.max(1, Math.ceil(leftMs))}`
   }
-}
-
-function isPassing({errorName, detail}: CodedError): boolean {
-  return passingErrors.has(errorName) && !detail.includes(killedByOperator)
 }
 
 interface Envelope {

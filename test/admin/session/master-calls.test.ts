@@ -82,8 +82,8 @@ describe('of several routers', () => {
 
 test('a call of any length ends if its server does not answer probes', async () => {
   const signal = new AbortController().signal
-  const ask = (url: string, probeMs: number) =>
-    httpCall(url, {method: 'GET', headers: {}, body: null, tls: null, signal, probeMs})
+  const ask = (url: string, probeEveryMs: number) =>
+    httpCall(url, {method: 'GET', headers: {}, body: null, tls: null, signal, probeEveryMs})
   await expect(ask((await master('frozen')).url, 20)).rejects.toThrow('not even to a probe')
   const slow = await master((_, response) => setTimeout(() => response.end('done'), 2_500))
   expect((await ask(`${slow.url}/work`, 1_000)).body).toBe('done')

@@ -10,7 +10,7 @@ import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
-import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
+import {isPassing} from '../../../errors/passing-errors.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {type OpenSpace, openSpace} from '../documents/open-space.js'
@@ -239,10 +239,7 @@ export class SpaceMigration {
       } catch (thrown) {
         const mayPass =
           thrown instanceof CodedError &&
-          !thrown.detail.includes(killedByOperator) &&
-          (thrown.exitCode === exitCode.unreachable ||
-            passingErrors.has(thrown.errorName) ||
-            thrown.errorName === 'INTERNAL_ERROR')
+          (isPassing(thrown) || thrown.exitCode === exitCode.unreachable || thrown.errorName === 'INTERNAL_ERROR')
         if (!mayPass || retries === retriesMax || signal.aborted) throw thrown
         if (retries % 10 === 0) this.options.onWait(thrown.detail)
         await env.clock.sleep(retryMs, signal)
