@@ -1,7 +1,7 @@
 /** Parses the answers of a master's API, of this program or of a real Vearch. Missing fields are tolerated. */
 import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
-import type {PartitionInfo, RaftStatus, ServerStats, UnreachedServer} from '../../entity/report.js'
+import type {PartitionInfo, RaftStatus, ServerStats} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {objectsAmong} from '../session/loose-json.js'
@@ -12,6 +12,7 @@ import {
   type NodeReport,
   type ReportedMember,
   type ReportedMemberErrors,
+  unreachedIn,
 } from './reports.js'
 
 /**
@@ -59,7 +60,7 @@ export async function masterReport(
     const aheadMs = clockMs === null ? null : clockMs - clock.wallMs()
     const memberErrors = memberErrorsIn((stats ?? (isStoreUp ? await askStats() : null))?.data)
     const report = {cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}
-    const unreached = objectsAmong(pinged?.data) as unknown as UnreachedServer[]
+    const unreached = unreachedIn(pinged?.data)
     const faults = {...(data.cut_off === true && {isCutOff: true}), ...(unreached.length > 0 && {unreached})}
     return answered({...report, ...certificateIn(data), ...faults}, source)
   } catch (thrown) {

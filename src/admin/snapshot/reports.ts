@@ -3,6 +3,7 @@ import {isObject} from '../../entity/json.js'
 import type {PartitionInfo, ServerStats, UnopenedReplica, UnreachedServer} from '../../entity/report.js'
 import type {ServerSymptoms} from '../../entity/symptoms.js'
 import type {Expiry} from '../../env/net/certificate.js'
+import {objectsAmong} from '../session/loose-json.js'
 import type {Source} from './answer.js'
 
 /** The report of a partition server, received directly or through a master. */
@@ -36,13 +37,20 @@ export function certificateIn(data: unknown): {readonly certificate?: Expiry} {
   return typeof expiresAtMs === 'number' ? {certificate: {name: String(name), expiresAtMs}} : {}
 }
 
+/** Reads the servers that a router or a master does not reach. */
+export function unreachedIn(list: unknown): UnreachedServer[] {
+  return objectsAmong(list).flatMap(({node_id: node, error = '', late}) =>
+    typeof node === 'number' ? [{node_id: node as NodeId, error: String(error), late: late === true}] : [],
+  )
+}
+
 /** Reads what a router answers to `GET /`. */
 export function routerReportIn(data: unknown): RouterReport {
   const {name = '', version = '', unreached} = isObject(data) ? data : {}
   return {
     cluster: String(name),
     version: isObject(version) ? String(version.build_version ?? '') : String(version),
-    ...(Array.isArray(unreached) ? {unreached} : {}),
+    ...(Array.isArray(unreached) ? {unreached: unreachedIn(unreached)} : {}),
     ...certificateIn(data),
   }
 }
