@@ -86,3 +86,8 @@ export interface FailServer {
   readonly time_stamp: number
   readonly server: Server
 }
+
+/** `host:port` of an address that may be written as a URL. */
+export function withoutScheme(address: string): string {
+  return address.replace(/^https?:\/\//, '')
+}

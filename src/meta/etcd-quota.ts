@@ -1,10 +1,12 @@
 /** What an etcd tells over HTTP. */
+
 import {get} from 'node:http'
 import {get as getSecurely} from 'node:https'
 import {text} from 'node:stream/consumers'
+import {withoutScheme} from '../entity/server.js'
 import type {Clock} from '../env/clock.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
-import {type EtcdTls, etcdAuthority, etcdTlsOptions, speaksNoTls} from './etcd-tls.js'
+import {type EtcdTls, etcdTlsOptions, speaksNoTls} from './etcd-tls.js'
 
 const timeoutMsMax = 1_000
 
@@ -31,7 +33,7 @@ export async function etcdPage(
 ): Promise<string | null> {
   const ask = (isSecure: boolean, signal: AbortSignal) =>
     new Promise<string>((resolve, reject) => {
-      const url = `${isSecure ? 'https' : 'http'}://${etcdAuthority(endpoint)}${path}`
+      const url = `${isSecure ? 'https' : 'http'}://${withoutScheme(endpoint)}${path}`
       const options = {signal, agent: false, ...etcdTlsOptions(endpoint, tls)}
       ;(isSecure ? getSecurely : get)(url, options, (answer) => resolve(text(answer))).on('error', reject)
     })

@@ -10,16 +10,18 @@
  * A client keeps the token of its user. etcd3 renews an expired one, but not a JWT that has become invalid because users
  * or roles were changed. So a client whose token is refused is replaced by a new one.
  */
+
 import {createSecureContext} from 'node:tls'
 import {Channel, credentials, InterceptingCall, type Interceptor} from '@grpc/grpc-js'
 import {Etcd3, GRPCDeadlineExceededError, type IOptions} from 'etcd3'
+import {withoutScheme} from '../entity/server.js'
 import type {Env} from '../env/env.js'
 import {orAborted} from '../env/tasks/or-aborted.js'
 import {assert} from '../errors/assert.js'
 import {CodedError, type Outcome} from '../errors/coded-error.js'
 import {asksForLogin, refusesLogin, withEitherPassword} from './etcd-refusal.js'
 import {etcdFailure} from './etcd-store-failure.js'
-import {type EtcdTls, etcdAuthority, etcdTlsOptions, speaksNoTls} from './etcd-tls.js'
+import {type EtcdTls, etcdTlsOptions, speaksNoTls} from './etcd-tls.js'
 import type {CallOptions} from './store.js'
 
 export interface EtcdStoreOptions {
@@ -120,7 +122,7 @@ export class EtcdCalls {
    */
   connect({address, isPlain, attempt}: Pick<Endpoint, 'address' | 'isPlain' | 'attempt'>): Etcd3 {
     const {user = '', password = '', tls} = this.options
-    const host = tls === undefined ? address : etcdAuthority(address)
+    const host = tls === undefined ? address : withoutScheme(address)
     const anonymous = clientOptions(host, isPlain ? undefined : tls, attempt, () => this.env.clock.wallMs())
     if (!this.#logsIn || user === '') return new Etcd3(anonymous)
     const client = new Etcd3({...anonymous, auth: {username: user, password}})

@@ -7,6 +7,7 @@
 
 import type {IMember} from 'etcd3'
 import {getOrMake} from '../entity/maps.js'
+import {withoutScheme} from '../entity/server.js'
 import {toCodedError} from '../errors/coded-error.js'
 import {etcdQuota} from './etcd-quota.js'
 import {asksForLogin} from './etcd-refusal.js'
@@ -176,7 +177,7 @@ export class EtcdMaintenance {
           const errors = status.errors.map((error) => error.trim())
           return {endpoint, member: status.member, status, errors, quotaBytes, tookMs}
         }
-        const isHere = (url: string) => url.replace(/^https?:\/\//, '') === endpoint.replace(/^https?:\/\//, '')
+        const isHere = (url: string) => withoutScheme(url) === withoutScheme(endpoint)
         const member = (await listed).find(({clientUrls}) => clientUrls.some(isHere))?.id ?? null
         return {endpoint, member, status: null, errors: [status.detail], quotaBytes: null, tookMs: null}
       }),

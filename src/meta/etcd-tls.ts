@@ -1,5 +1,7 @@
 /** TLS on the connections to etcd, for all of its clients. */
+
 import {checkServerIdentity, type PeerCertificate} from 'node:tls'
+import {withoutScheme} from '../entity/server.js'
 
 export interface EtcdTls {
   readonly rootCertificate: Buffer
@@ -14,7 +16,7 @@ export interface EtcdTls {
 /** The options of `node:tls` for an endpoint. */
 export function etcdTlsOptions(endpoint: string, tls: Partial<EtcdTls> = {}) {
   const {rootCertificate: ca, certificateChain: cert, privateKey: key, verifiesHost = true} = tls
-  const host = etcdAuthority(endpoint).replace(/:\d+$|[[\]]/g, '')
+  const host = withoutScheme(endpoint).replace(/:\d+$|[[\]]/g, '')
   return {
     ...{...(ca && {ca}), ...(cert && {cert}), ...(key && {key})},
     // An IP address is not a valid server name (RFC 6066).
@@ -27,8 +29,4 @@ export function etcdTlsOptions(endpoint: string, tls: Partial<EtcdTls> = {}) {
 /** Whether a failure shows that the other side did not understand the beginning of a TLS handshake. */
 export function speaksNoTls(failure: unknown): boolean {
   return /wrong version number|packet length too long|before secure TLS connection|ECONNRESET/.test(String(failure))
-}
-
-export function etcdAuthority(endpoint: string): string {
-  return endpoint.replace(/^https?:\/\//, '')
 }

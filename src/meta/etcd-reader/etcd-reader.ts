@@ -8,13 +8,14 @@
 
 import {Buffer} from 'node:buffer'
 import {type ClientHttp2Session, connect} from 'node:http2'
+import {withoutScheme} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type KeyRange, keysWithPrefix, singleKey} from '../embedded/key-range.js'
 import {asksForLogin, etcdRefusal, isDenial, isStaleToken, refusesLogin, withEitherPassword} from '../etcd-refusal.js'
 import type {EtcdStoreOptions} from '../etcd-store.js'
-import {etcdAuthority, etcdTlsOptions, speaksNoTls} from '../etcd-tls.js'
+import {etcdTlsOptions, speaksNoTls} from '../etcd-tls.js'
 import {encodeMessage, keyValueIn, ProtobufMessage} from '../protobuf.js'
 import type {ReadStore} from '../reading.js'
 import type {CallOptions, KeyValue, LeaseId, MetaStatus, MetaStore, RangeOptions, Snapshot} from '../store.js'
@@ -239,7 +240,7 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
     const known = this.#sessions.get(endpoint)
     if (known !== undefined && !known.destroyed && !known.closed) return known
     const tls = this.#plain.has(endpoint) ? undefined : this.options.tls
-    const url = `${tls !== undefined || endpoint.startsWith('https://') ? 'https' : 'http'}://${etcdAuthority(endpoint)}`
+    const url = `${tls !== undefined || endpoint.startsWith('https://') ? 'https' : 'http'}://${withoutScheme(endpoint)}`
     const session = connect(url, {...etcdTlsOptions(endpoint, tls), settings: {initialWindowSize: windowBytes}})
     // The calls on the session report its errors.
     session.on('error', () => {})

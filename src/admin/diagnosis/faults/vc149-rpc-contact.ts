@@ -1,4 +1,5 @@
 import type {NodeId} from '../../../entity/ids.js'
+import {withoutScheme} from '../../../entity/server.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {type Answer, masterUrlOf, routerAddressOf} from '../../snapshot/answer.js'
@@ -6,7 +7,7 @@ import {type ClusterSnapshot, machineOfRouter} from '../../snapshot/cluster-snap
 import {leaderOf} from '../../snapshot/observed-partition.js'
 import type {RouterReport} from '../../snapshot/reports.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
-import {registeredMaster, withoutScheme} from '../../snapshot/states/registered-master.js'
+import {registeredMaster} from '../../snapshot/states/registered-master.js'
 import {degradation, doctorCheck, evidence, type Found, ofMaster, ofRouter, outage, type Subject} from '../finding.js'
 
 const say = texts({

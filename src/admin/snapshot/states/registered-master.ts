@@ -1,3 +1,4 @@
+import {withoutScheme} from '../../../entity/server.js'
 import {authorityOf} from '../../../node/etcd-spec.js'
 import type {MasterMember, Metadata} from '../../session/records/metadata.js'
 
@@ -20,8 +21,4 @@ export function masterNamed(url: string, metadata: Pick<Metadata, 'members'>) {
   const known = registeredMaster(url, 'api_port', metadata)
   const address = withoutScheme(url)
   return known === null ? {master: address, address: null} : {master: known.name, address}
-}
-
-export function withoutScheme(url: string): string {
-  return url.replace(/^https?:\/\//, '')
 }

@@ -1,12 +1,12 @@
 /** `node show` and `why node` for a master or a router: its state, and the findings about it. */
 
 import {sentence} from '../../../entity/sentence.js'
+import {withoutScheme} from '../../../entity/server.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {diagnose} from '../../diagnosis/diagnose.js'
 import {type Cause, cause, evidence, type Finding, recordEvidence} from '../../diagnosis/finding.js'
 import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {withoutScheme} from '../../snapshot/states/registered-master.js'
 import {type ObservedProcess, observedProcesses, type ProcessLine} from './process-line.js'
 
 const say = texts({

@@ -1,10 +1,10 @@
 /** Lists masters and routers; `node-line.ts` lists the partition servers. */
 
+import {withoutScheme} from '../../../entity/server.js'
 import type {StoredRecord} from '../../session/records/metadata.js'
 import type {Answer} from '../../snapshot/answer.js'
 import {type ClusterSnapshot, knownRouters} from '../../snapshot/cluster-snapshot.js'
 import type {AskedState} from '../../snapshot/states/node-state.js'
-import {withoutScheme} from '../../snapshot/states/registered-master.js'
 import {hostPort} from './node-line.js'
 
 /**
