@@ -3,8 +3,6 @@ import type {Env} from '../env/env.js'
 export interface StoreEnv extends Pick<Env, 'disk' | 'clock' | 'random'> {
   /** Ends the calls to a bucket that have none of their own. */
   readonly signal?: AbortSignal
-  /** For a request to a master: a bucket that has never answered is given up, and named, before the command's timeout. */
-  readonly isAwaited?: boolean
 }
 
 /**

@@ -37,7 +37,7 @@ const foreignAttemptsMax = 3
 const pauses = {firstMs: 200, mostMs: 5_000}
 /** The time until the first byte of an answer, and between two parts of it. */
 const silenceMaxMs = 60_000
-/** See `isAwaited`. */
+/** A bucket that has not answered yet is given up, and named, before the timeout of a command's request to a master. */
 const firstContact = {silenceMaxMs: 25_000, attemptsMax: 2}
 const silenceCodes = ['UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT']
 /** Far more than any object of a backup has. */
@@ -51,7 +51,7 @@ export class S3Store implements ObjectStore {
   #route: S3Route
   /** Those of the last request. */
   #credentials: S3Credentials
-  #isFirstContact: boolean
+  #isFirstContact = true
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
   constructor(
@@ -61,7 +61,6 @@ export class S3Store implements ObjectStore {
   ) {
     this.#route = s3Route(storage)
     this.#credentials = storage
-    this.#isFirstContact = env.isAwaited === true
   }
 
   get place(): string {

@@ -57,7 +57,7 @@ export class Backups {
     const db = await findDb(this.dependencies, dbName, call)
     const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
     requireCreated(space)
-    const store = openObjectStore(request.storage, {...this.env, signal: call.signal, isAwaited: true})
+    const store = openObjectStore(request.storage, {...this.env, signal: call.signal})
     const source = {cluster: this.cluster, db: db.value.name, space: space.name}
     const name = {...source, version: await this.#newVersion(store, source, request.version)}
     const subject = {

@@ -63,7 +63,7 @@ export class Restores {
     if ((await spaceOrNull(this.dependencies, db, spaceName, call)) !== null)
       throw new CodedError('SPACE_EXIST', `db:[${db.name}] space:[${spaceName}] already exists`)
     const {tasks, creation, cluster} = this.parts
-    const store = openObjectStore(request.storage, {...this.env, isAwaited: true})
+    const store = openObjectStore(request.storage, this.env)
     const source = {cluster, db: db.name, space: spaceName, ...request.source}
     const {at, version} = request
     const {backup, run} =
@@ -90,7 +90,7 @@ export class Restores {
   /** Restores every space that has the requested version in the storage; without a version, every space from its newest backup. */
   async beginAll(dbName: string, request: RestoreRequest, call: Call): Promise<BegunBackup> {
     const {value: db} = await findDb(this.dependencies, dbName, call)
-    const store = openObjectStore(request.storage, {...this.env, isAwaited: true})
+    const store = openObjectStore(request.storage, this.env)
     const source = {cluster: this.parts.cluster, db: db.name, ...request.source}
     const found = await backupNames(store, {...source, space: null})
     const spaces = new Set<string>()
