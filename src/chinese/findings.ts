@@ -384,7 +384,7 @@ export const findingsChinese = {
     '{all} 个 master 中有 {count} 个无响应，etcd 已失去多数派：在它们恢复之前，无法更改空间或账户，故障的服务器不会被替换，服务器和 router 也无法启动；若它们的磁盘已丢失，请参阅 vearchctl master etcd recover --help',
   'node {node} has failed every {call} for {time}, {count} in all: {error}':
     '节点 {node} 的所有 {call} 已持续失败 {time}，共 {count} 次：{error}',
-  'node {node} applies no new entries: its engine or its disk is slow or hangs, the disk is full, or they do not reach it':
+  'node {node} applies no new entries: its engine or its disk is slow or hangs, the disk is full, or the entries do not reach it':
     '节点 {node} 不再应用新的日志条目：引擎或磁盘很慢或卡住、磁盘已满，或条目无法到达该节点',
   'replica that does not serve': '副本无法提供服务',
   'The server answers commands, but this replica has failed all reads or all writes for 10 seconds, or applies no entries. Its disk may hang, a thread of its engine may be stuck, or the machine may be overloaded. Read its log, and look at `vearchctl requests list`. If the replica leads and there are others, `vearchctl partitions transfer-leader` brings writes back. A restart of the server loses no acknowledged write.':

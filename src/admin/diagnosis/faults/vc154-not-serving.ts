@@ -9,7 +9,7 @@ import {doctorCheck, evidence, type Found, ofPartition} from '../finding.js'
 const say = texts({
   VC154: 'node {node} has failed every {call} for {time}, {count} in all: {error}',
   'VC154.stalled':
-    'node {node} applies no new entries: its engine or its disk is slow or hangs, the disk is full, or they do not reach it',
+    'node {node} applies no new entries: its engine or its disk is slow or hangs, the disk is full, or the entries do not reach it',
 })
 
 export const vc154 = doctorCheck({
