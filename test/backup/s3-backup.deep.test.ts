@@ -384,10 +384,11 @@ describe('vearchctl backup', () => {
     expect([alone.code, alone.body.error?.message]).toEqual([3, expect.stringContaining('cannot be restored')])
   })
 
-  test('names a storage that never answers, instead of the master that waits for it', async () => {
+  test('names a storage that never answers, whether the master or the command waits for it', async () => {
     const {release} = hold(/./)
-    const {body} = await command('backup create db/items --to', ...storage()).finally(release)
-    expect(body.error?.message).toContain(`s3://backups/tool at ${s3.storage.endpoint}: no response`)
+    const waiting = ['create db/items --to', 'list --from'].map((words) => command(`backup ${words}`, ...storage()))
+    for (const {body} of await Promise.all(waiting).finally(release))
+      expect(body.error?.message).toContain(`s3://backups/tool at ${s3.storage.endpoint}: no response`)
   })
 
   test.each(['list --from', 'verify --from', 'show db/items --from', 'create db/items --to'])(

@@ -45,7 +45,7 @@ export interface MasterCallsOptions {
 /** The timeout of the probe for one master. The first master that answers in time is asked first. */
 const probeMs = 1_000
 /** A frozen router is noticed in twice this time, well before an import gives up. */
-export const routerProbeEveryMs = 15_000
+export const probeEveryMs = 15_000
 const documentReads = /^\/document\/(?:search|query|scroll|count)$/
 
 export class MasterCalls {
@@ -70,7 +70,7 @@ export class MasterCalls {
     const failures: string[] = []
     let mayHaveActed = false
     let refusal: CodedError | null = null
-    const probing = kind === 'router' && {probeEveryMs: routerProbeEveryMs}
+    const probing = kind === 'router' && {probeEveryMs}
     const isRead = method === 'GET' || documentReads.test(path)
     if (masters.length > 1 && (kind === 'master' || this.#responsive === null)) await this.#probe(signal)
     for (const master of this.#inOrder()) {

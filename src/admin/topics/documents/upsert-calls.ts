@@ -13,7 +13,7 @@ import {errorNameOf} from '../../../errors/codes.js'
 import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
 import {type HttpReply, httpCall} from '../../session/http-call.js'
 import {objectsAmong} from '../../session/loose-json.js'
-import {envelopeIn, type MasterCallsOptions, refusedAccount, routerProbeEveryMs} from '../../session/master-calls.js'
+import {envelopeIn, type MasterCallsOptions, probeEveryMs, refusedAccount} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {BuiltDocument} from './document-builder.js'
@@ -125,14 +125,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     const startedAtMs = clock.nowMs()
     try {
       const url = `${router}/document/upsert?timeout=${answerTimeoutMs}`
-      const call = {
-        method: 'POST',
-        headers: this.#headers,
-        body,
-        tls,
-        signal,
-        probeEveryMs: routerProbeEveryMs,
-      } as const
+      const call = {method: 'POST', headers: this.#headers, body, tls, signal, probeEveryMs} as const
       const reply = await httpCall(url, call)
       this.#avoidedUntilMs.delete(router)
       window.noteAnswer((clock.nowMs() - startedAtMs) / documents.length)
@@ -140,7 +133,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     } catch (thrown) {
       if (thrown instanceof CodedError) throw thrown
       signal.throwIfAborted()
-      if (clock.nowMs() - startedAtMs >= routerProbeEveryMs) this.#avoidedUntilMs.set(router, clock.nowMs() + avoidedMs)
+      if (clock.nowMs() - startedAtMs >= probeEveryMs) this.#avoidedUntilMs.set(router, clock.nowMs() + avoidedMs)
       return {type: 'delayed', reason: `${router}: ${(thrown as Error).message}`}
     }
   }
