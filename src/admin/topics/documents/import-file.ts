@@ -28,7 +28,7 @@ import type {DocumentEmbedding} from './text/document-embedding.js'
 import {transferStatePath} from './transfer-state.js'
 import {UpsertCalls} from './upsert-calls.js'
 import {UpsertWindow} from './upsert-window.js'
-import {checkLengths, firstVectors, VectorFeed} from './vector-feed.js'
+import {checkLengths, firstVectors, openVectorFeed, type VectorFeed} from './vector-feed.js'
 import {asArray, vectorArray, vectorBase64} from './vector-writer.js'
 
 export interface ImportProgress {
@@ -87,7 +87,7 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   setMaxListeners(listenersMax, signal)
   const onWait = (reason: string) => watcher.onWait(reason)
   const calls = await UpsertCalls.open(session, {db, space, routers, window, onWait})
-  const vectors = options.vectors === null ? null : await VectorFeed.open(env, options.vectors.path)
+  const vectors = options.vectors === null ? null : await openVectorFeed(env, options.vectors.path)
   // The ids of documents without one must be the same after kill -9.
   await ledger.save()
   try {

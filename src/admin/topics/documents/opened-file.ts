@@ -28,23 +28,22 @@ export async function openFile(
   const name = path === '-' ? 'stdin' : path
   const source = await openRows(env, name, reading, path === '-' ? input : null)
   const rest = source.pieces[Symbol.asyncIterator]()
-  const first: (readonly Row[])[] = []
+  let head: readonly Row[] = []
   try {
-    for (let rows = 0; rows < headRows; rows += first.at(-1)?.length ?? 0) {
+    while (head.length < headRows) {
       const {value, done} = await rest.next()
       if (done === true) break
-      first.push(value)
+      head = head.concat(value)
     }
-    const head = first.flat()
     if (head.length === 0) throw new CodedError('USAGE', sentence`${name} has no rows`)
-    return {path: name, isFile: path !== '-', source, head, pieces: joined(first, rest), close: source.close}
+    return {path: name, isFile: path !== '-', source, head, pieces: joined(head, rest), close: source.close}
   } catch (thrown) {
     await source.close()
     throw thrown
   }
 }
 
-async function* joined(first: (readonly Row[])[], rest: AsyncIterator<readonly Row[]>): AsyncGenerator<readonly Row[]> {
-  for (let piece = first.shift(); piece !== undefined; piece = first.shift()) yield piece
+async function* joined(head: readonly Row[], rest: AsyncIterator<readonly Row[]>): AsyncGenerator<readonly Row[]> {
+  yield head
   for (let next = await rest.next(); next.done !== true; next = await rest.next()) yield next.value
 }

@@ -4,42 +4,35 @@ import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {openRows} from '../../../formats/open-rows.js'
-import {plainReading, type ReadingOptions, type Row} from '../../../formats/row-source.js'
+import {plainReading, type ReadingOptions, type RowSource} from '../../../formats/row-source.js'
 import type {ImportOptions} from './import-options.js'
 
-export class VectorFeed {
-  #piece: readonly Row[] = []
-  #at = 0
-
-  private constructor(
-    readonly path: string,
-    private readonly pieces: AsyncIterator<readonly Row[]>,
-    readonly close: () => Promise<void>,
-  ) {}
-
-  /** Errors: NOT_FOUND; USAGE if the file is no matrix. */
-  static async open(env: Env, path: string): Promise<VectorFeed> {
-    const {columns, pieces, close} = await openRows(env, path, plainReading)
-    // JSON has no columns before it is read.
-    if (columns.length <= 1) return new VectorFeed(path, pieces[Symbol.asyncIterator](), close)
-    await close()
-    throw new CodedError('USAGE', sentence`${path} is not a matrix: it has ${columns.length} columns`, {
-      hint: sentence`vectors are read from .npy, .fvecs, .ivecs and JSON`,
-    })
-  }
-
+export interface VectorFeed {
+  readonly path: string
   /** Null after the last. */
-  async next(): Promise<ArrayLike<unknown> | null> {
-    while (this.#at >= this.#piece.length) {
-      const {value, done} = await this.pieces.next()
-      if (done === true) return null
-      this.#piece = value
-      this.#at = 0
+  next(): Promise<ArrayLike<unknown> | null>
+  close(): Promise<void>
+}
+
+/** Errors: NOT_FOUND; USAGE if the file is no matrix. */
+export async function openVectorFeed(env: Env, path: string): Promise<VectorFeed> {
+  const {columns, pieces, close} = await openRows(env, path, plainReading)
+  const vectors = vectorsOfRows(pieces, path)
+  // JSON has no columns before it is read.
+  if (columns.length <= 1) return {path, close, next: async () => (await vectors.next()).value ?? null}
+  await close()
+  throw new CodedError('USAGE', sentence`${path} is not a matrix: it has ${columns.length} columns`, {
+    hint: sentence`vectors are read from .npy, .fvecs, .ivecs and JSON`,
+  })
+}
+
+async function* vectorsOfRows(pieces: RowSource['pieces'], path: string): AsyncGenerator<ArrayLike<unknown>> {
+  for await (const piece of pieces) {
+    for (const {cells, place} of piece) {
+      const vector = cells.find(isVector)
+      if (vector === undefined) throw new CodedError('USAGE', sentence`row ${place} of ${path} has no vector`)
+      yield vector
     }
-    const {cells = [], place = 0} = this.#piece[this.#at++] ?? {}
-    const vector = cells.find(isVector)
-    if (vector === undefined) throw new CodedError('USAGE', sentence`row ${place} of ${this.path} has no vector`)
-    return vector
   }
 }
 
@@ -47,9 +40,9 @@ function isVector(cell: unknown): cell is ArrayLike<unknown> {
   return ArrayBuffer.isView(cell) || (Array.isArray(cell) && ['number', 'bigint'].includes(typeof cell[0]))
 }
 
-/** Fewer than `count` if the file has no more. Errors: those of `VectorFeed`. */
+/** Fewer than `count` if the file has no more. Errors: those of `openVectorFeed`, also for a row without a vector. */
 export async function firstVectors(env: Env, path: string, count: number): Promise<ArrayLike<unknown>[]> {
-  const feed = await VectorFeed.open(env, path)
+  const feed = await openVectorFeed(env, path)
   const vectors: ArrayLike<unknown>[] = []
   try {
     while (vectors.length < count) {
