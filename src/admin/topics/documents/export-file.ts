@@ -15,6 +15,7 @@ import type {Clock} from '../../../env/clock.js'
 import type {Disk, DiskFile} from '../../../env/disk.js'
 import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
 import type {EncodedColumn, FileEncoder} from '../../../formats/encoder.js'
+import {closer} from '../../../formats/file-bytes.js'
 import {type EncodedFile, fileEncoder, hasFormulaGuard} from '../../../formats/file-encoder.js'
 import {VectorEncoder} from '../../../formats/vector-encoder.js'
 import type {MasterCalls} from '../../session/master-calls.js'
@@ -182,12 +183,11 @@ async function writePage({file, encoder, vectors}: ExportRun, documents: readonl
 
 /** A file that is written as `NAME.part`, and renamed when it is complete. */
 class OutputFile {
-  #isOpen = true
-
   private constructor(
     private readonly disk: Disk,
     private readonly path: string,
     private readonly file: DiskFile,
+    readonly close: () => Promise<void>,
     public bytes: number,
   ) {}
 
@@ -201,7 +201,7 @@ class OutputFile {
       throw refused(detail, sentence`begin again with --force=unfinished`)
     }
     await file.truncate(bytes)
-    return new OutputFile(disk, path, file, bytes)
+    return new OutputFile(disk, path, file, closer(file), bytes)
   }
 
   async append(bytes: Uint8Array): Promise<void> {
@@ -227,11 +227,6 @@ class OutputFile {
   async discard(): Promise<void> {
     await this.close()
     await this.disk.remove(`${this.path}.part`)
-  }
-
-  async close(): Promise<void> {
-    if (this.#isOpen) await this.file.close()
-    this.#isOpen = false
   }
 }
 
