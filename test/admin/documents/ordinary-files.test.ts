@@ -59,10 +59,16 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
     const entries = Object.entries(parseJson(built.json) as object)
     return Object.fromEntries(entries.filter(([key, value]) => value !== null && !(key === '_id' && value === '')))
   })
-  return {space, documents, wider: Object.fromEntries(neededTypes({file, schema, options}))}
+  const faultyFields = file.head.map((row) => Object(build(row, '', null)).field)
+  return {space, documents, faultyFields, wider: Object.fromEntries(neededTypes({file, schema, options}))}
 }
 
 const documentsOf = async (...of: Parameters<typeof imported>) => (await imported(...of)).documents
+
+test('a vector that is refused as a whole is named by its field', async () => {
+  const fields = [{name: 'v', type: 'vector', dimension: 2}]
+  expect((await imported('elements.csv', '_id,v0,v1\na,1,\n', {fields})).faultyFields).toEqual(['v'])
+})
 
 test.each([
   ['@id,id', {_id: 'b', id_2: 'a'}],

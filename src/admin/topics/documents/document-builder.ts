@@ -89,6 +89,8 @@ export function builderFor(
     let text = ''
     let fields = ''
     let at = 0
+    /** The vector that is being written, after the cells. */
+    let written: DocumentField | null = null
     // A short row must not get elements of the row before it.
     for (const elements of elementsByField.values()) elements.fill(null)
     try {
@@ -110,15 +112,14 @@ export function builderFor(
           throw new CellFault(sentence`the space has no such field`)
         }
       }
-      for (const [field, elements] of elementsByField) {
+      const separate = vectorField === null || vector === null ? [] : [[vectorField, vector] as const]
+      for (const [field, elements] of [...elementsByField, ...separate]) {
+        written = field
         text += `,${JSON.stringify(field.name)}:${writeVector(elements, field.dimension)}`
-      }
-      if (vectorField !== null && vector !== null) {
-        text += `,${JSON.stringify(vectorField.name)}:${writeVector(vector, vectorField.dimension)}`
       }
     } catch (thrown) {
       if (!(thrown instanceof CellFault)) throw thrown
-      const fault = {place, field: columns[at] ?? vectorField?.name ?? null, value: cells[at] ?? null}
+      const fault = {place, field: written?.name ?? columns[at] ?? null, value: cells[at] ?? null}
       const use = match(columns[at] ?? '')
       if (!(thrown instanceof NarrowField) || use?.type !== 'field') return {...fault, reason: thrown.reason}
       const words = [`${schema.db}/${schema.space}`, use.field.name, thrown.wider].map(shellWord).join(' ')
