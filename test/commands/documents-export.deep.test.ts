@@ -194,6 +194,12 @@ test('an export that was killed continues, and is complete only then', async () 
   await expectSame(path('killed.json.gz'))
 })
 
+test('no file is left if that of the vectors cannot be written', async () => {
+  const {code, body} = await command('export', 'db/from', '--to', path('b.csv'), '--vectors', '/no/such/b.npy')
+  expect([code, body.error?.message]).toEqual([2, expect.stringMatching(/b\.npy cannot be written/)])
+  expect(await readdir(directory)).not.toContain('b.csv.part')
+})
+
 test.each<[string[], number, RegExp]>([
   [[], 2, /--to is missing/],
   [['--to', '/no/such/a.csv'], 2, /a\.csv cannot be written/],

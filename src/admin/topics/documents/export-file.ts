@@ -96,7 +96,14 @@ export async function exportFile(
   const matrix = separate && {...separate, encoder: new VectorEncoder(separate.path, separate.field.dimension)}
 
   const file = await OutputFile.open(env.disk, path, start.bytes)
-  const vectors = matrix && {...matrix, file: await OutputFile.open(env.disk, matrix.path, start.vectorBytes)}
+  const abandon = async (thrown: unknown) => {
+    await (start.bytes === 0 ? file.discard() : file.close())
+    throw thrown
+  }
+  const vectors = matrix && {
+    ...matrix,
+    file: await OutputFile.open(env.disk, matrix.path, start.vectorBytes).catch(abandon),
+  }
   const pageAt = (cursor: string | null) => documentPage(calls, schema, selection, {cursor, limit: pageDocuments})
   const save = (state: ExportState) => saveTransferState(env.disk, statePath, state)
   try {
