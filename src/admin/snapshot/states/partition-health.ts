@@ -11,7 +11,13 @@ import {ReplicaState, sameNodes} from '../../../entity/partition.js'
 import type {PartitionInfo} from '../../../entity/report.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../cluster-snapshot.js'
-import {electedLeader, intendedReplicas, type ObservedPartition, votingReplicas} from '../observed-partition.js'
+import {
+  electedLeader,
+  intendedReplicas,
+  isChanging,
+  type ObservedPartition,
+  votingReplicas,
+} from '../observed-partition.js'
 import {isOvertaken} from '../overtaken-records.js'
 import {
   damagedSpaceOf,
@@ -205,6 +211,9 @@ function degradation(
   if (worst !== undefined && worst.lag > lagMax) return ['degraded', say('state.lag', worst)]
   const idle = notFollowing(observed)
   if (idle.length > 0) return ['degraded', say('state.notFollowing', {nodes: idle})]
+  const progress = observed.raft?.status.Replicas
+  const copying = replicas.filter((node) => progress?.[node]?.Snapshoting && !isChanging(observed, node))
+  if (copying.length > 0) return ['degraded', say('state.behind', {nodes: copying})]
   for (const node of replicas) {
     const [failing] = failingCallsAt(node, observed)
     if (failing !== undefined) return ['degraded', say('state.failing', {node, error: failing.error})]
