@@ -1,4 +1,5 @@
 import {expect, test} from 'vitest'
+import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {replicaLines} from '../../src/admin/topics/partitions/replica-line.js'
 import {clusterProcesses} from '../../src/admin/topics/restart/cluster-processes.js'
 import {nextMove} from '../../src/admin/topics/restart/restart-move.js'
@@ -84,4 +85,35 @@ test('an upgrade asks the next process when the last is back with its version, a
   cluster.changeInfo(3, 1, {raft_status: status})
   cluster.fail(3)
   expect(move()).toMatchObject({do: 'wait'})
+})
+
+/** Returns the next move of a restart of nodes 2 and 3 that has not begun. */
+function restartOfTwo(cluster: ClusterFixture) {
+  const steps = [2, 3].map((node) => {
+    const start = {ip: '', rpc_port: 1, data: [], sinceMs: 0, instance: `old${node}`, version: '1', command: ''}
+    cluster.records.set(keys.startedServer(nodeId(node)), start)
+    return {name: `node ${node}`, instance: start.instance}
+  })
+  const record = {steps, at: -1, asked: null, forced: null, sinceMs: 0, changedMs: 0}
+  return (version: string | null) => nextMove({...record, version}, cluster.snapshot(), {forced: [], isByCommand: true})
+}
+
+test('no process is restarted while a replica gets a checkpoint', () => {
+  const cluster = new ClusterFixture()
+  const move = restartOfTwo(cluster)
+  expect(move('2')).toMatchObject({process: {name: 'node 2'}})
+  const Replicas = cluster.infos.get(1)?.get(1)?.raft_status?.Replicas ?? {}
+  cluster.raft(1, 1, {Replicas: {...Replicas, 3: {...Object(Replicas[3]), Snapshoting: true}}})
+  expect(healthOf(cluster.snapshot()).word).toBe('DEGRADED')
+  expect(move('2')).toMatchObject({do: 'wait'})
+})
+
+test('an upgrade takes an old server that no longer follows first, unless it is needed elsewhere', () => {
+  const cluster = new ClusterFixture()
+  const move = restartOfTwo(cluster)
+  cluster.changeInfo(1, 1, {not_following: [nodeId(3)]})
+  expect(move('2')).toMatchObject({process: {name: 'node 3'}})
+  expect(move(null)).toMatchObject({do: 'wait'})
+  cluster.changeInfo(2, 2, {not_following: [nodeId(1)]})
+  expect(move('2')).toMatchObject({do: 'wait'})
 })

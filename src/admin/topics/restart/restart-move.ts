@@ -7,6 +7,7 @@
  *   commands (`restart-cluster.ts`) can make them at once, or die, and two processes are never stopped together.
  */
 
+import type {NodeId} from '../../../entity/ids.js'
 import type {RestartStep, RollingRestart} from '../../../entity/routine.js'
 import {sentence} from '../../../entity/sentence.js'
 import {refused} from '../../../errors/coded-error.js'
@@ -18,7 +19,10 @@ import {type Message, texts} from '../../messages/message.js'
 import {type Objection, overrule, proposal} from '../../session/changes/proposal.js'
 import {restartIn} from '../../session/records/metadata-reader.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {awaitsLeader} from '../../snapshot/replica-facts.js'
+import {partitionHealth} from '../../snapshot/states/partition-health.js'
+import {notFollowing} from '../../snapshot/states/symptoms.js'
 import {runningBackups} from '../tasks/list-tasks.js'
 import {type ClusterProcess, clusterProcesses, execExample, processOfStep} from './cluster-processes.js'
 
@@ -62,9 +66,12 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
     }
   }
   const {word, reasons} = healthOf(snapshot)
-  if (word !== 'OK') return wait(waitingForHealth, ...reasons.slice(0, 1))
+  const open = dueSteps(record, all)
+  const mayGoOn = version !== null && word === 'DEGRADED' && reasons.every(({id}) => id === 'health.partitions')
+  const stranded = mayGoOn ? open.find(({process}) => isStranded(process, snapshot)) : undefined
+  if (word !== 'OK' && stranded === undefined) return wait(waitingForHealth, ...reasons.slice(0, 1))
   if ([...snapshot.partitions.values()].some(awaitsLeader)) return wait(waitingForHealth)
-  const [due] = dueSteps(record, all)
+  const due = stranded ?? open[0]
   if (due === undefined) return {do: 'end'}
   const {at, process} = due
   const [backup] = process.roles.includes('master') ? runningBackups(snapshot.metadata) : []
@@ -74,6 +81,17 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   const asking = rules.isByCommand ? {asked: null, forced: null} : {asked: instance, forced: rules.forced}
   const turn = {steps: steps.with(at, {name, instance}), at, changedMs: snapshot.takenAtMs}
   return {do: 'ask', process, record: {...record, ...turn, ...asking}}
+}
+
+/**
+ * An old server that has fallen behind cannot read the checkpoints of a new leader, so health waits for its upgrade. Stopping it
+ * takes nothing from a partition that it does not follow; all its other partitions must be healthy.
+ */
+function isStranded({nodes}: ClusterProcess, snapshot: ClusterSnapshot): boolean {
+  const isHere = (node: NodeId) => nodes.includes(node)
+  const own = [...snapshot.partitions.values()].filter((one) => intendedReplicas(one).some(isHere))
+  const unwell = own.filter((one) => partitionHealth(one, snapshot).state !== 'ok')
+  return unwell.length > 0 && unwell.every((one) => notFollowing(one).some(isHere))
 }
 
 /** Makes the move that is due, as a master does. */
