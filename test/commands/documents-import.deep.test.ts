@@ -322,3 +322,16 @@ test('a path of --map that no row has is named', async () => {
     [`--map: none of the first 2 rows of ${path('paths.jsonl')} has a value at m.lnie`],
   ])
 })
+
+test('an account that may only use documents can import', async () => {
+  await writeFile(path('own.jsonl'), '{"_id":"a","v":[1,2]}\n')
+  expect((await importing(path('own.jsonl'), '--into', 'shop/own', '--create')).code).toBe(0)
+  await cluster.ask('POST', '/users', {name: 'app', password: 'app-Secret_9', role_name: 'defaultDocumentAdmin'})
+  await writeFile(path('app.txt'), 'app-Secret_9')
+  await writeFile(path('own.jsonl'), '{"_id":"b","v":[3,4]}\n')
+  const asApp = (space: string) =>
+    importing(path('own.jsonl'), '--into', `shop/${space}`, '--user', 'app', '--password-file', path('app.txt'))
+  expect((await asApp('own')).code).toBe(0)
+  expect(await documentsOf('own', ['b'])).toMatchObject([{v: [3, 4]}])
+  expect((await asApp('absent')).body.error?.code).toBe('NOT_FOUND')
+})

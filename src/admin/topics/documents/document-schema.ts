@@ -7,7 +7,7 @@ import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
-import {spacePath} from '../entities/master-request.js'
+import {cachePath, spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
 
 export interface DocumentField {
@@ -52,14 +52,24 @@ export interface DocumentSchema extends SpaceName {
 
 /** Errors: NOT_FOUND; those of the router. */
 export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema> {
-  const {data} = await calls.get(spacePath(db, space)).catch((thrown: unknown) => {
+  try {
+    return await describedSchema(calls, {db, space}).catch(async (thrown: unknown) => {
+      // An account that may only use documents has the router's copy.
+      if (!(thrown instanceof CodedError && thrown.errorName === 'AUTHENTICATION_FAILED')) throw thrown
+      return (await cachedSchema(calls, {db, space})) ?? Promise.reject(thrown)
+    })
+  } catch (thrown) {
     const isMissing = thrown instanceof CodedError && /_NOT_EXIST$/.test(thrown.errorName)
     if (!isMissing) throw thrown
     throw new CodedError('NOT_FOUND', sentence`space ${`${db}/${space}`} does not exist`, {
       cause: thrown,
       hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
     })
-  })
+  }
+}
+
+async function describedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema> {
+  const {data} = await calls.get(spacePath(db, space))
   const answer = isObject(data) ? data : {}
   const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions, partition_rule: rule} = answer
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
@@ -81,8 +91,21 @@ export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName)
   }
 }
 
+/** The router's copy of the space's record, which has no count of documents. */
+export async function cachedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema | null> {
+  const {data} = await calls.get(cachePath(db, space))
+  if (!isObject(data)) return null
+  return {
+    db,
+    space,
+    documents: null,
+    fields: documentFields(data.fields, data.indexes),
+    ...rangesIn(data.partition_rule),
+  }
+}
+
 /** Reads the `partition_rule` of a space. */
-export function rangesIn(rule: unknown): Pick<DocumentSchema, 'ranges'> {
+function rangesIn(rule: unknown): Pick<DocumentSchema, 'ranges'> {
   if (!isObject(rule)) return {}
   const upperBounds = objectsAmong(rule.ranges).map(({value}) => parseTimestamp(String(value)) ?? 0n)
   return {ranges: {field: String(rule.field), upperBounds}}

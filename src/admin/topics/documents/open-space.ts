@@ -7,9 +7,8 @@ import type {MasterCalls} from '../../session/master-calls.js'
 import {productOfBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
 import {within} from '../../snapshot/asking.js'
-import {cachePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
-import {type DocumentSchema, documentFields, documentSchema, rangesIn} from './document-schema.js'
+import {cachedSchema, type DocumentSchema, documentSchema} from './document-schema.js'
 import {registeredRouters, routerCalls, routerUrls} from './router-calls.js'
 
 export interface OpenSpace {
@@ -23,12 +22,7 @@ export interface OpenSpace {
 export async function openSpace(session: Session, name: SpaceName): Promise<OpenSpace> {
   const routers = await withFallback(session, routerUrls(session), () => rememberedRouters(session))
   const calls = await routerCalls(session, routers)
-  const described = documentSchema(calls, name).catch(async (thrown: unknown) => {
-    // An account that may only use documents has the router's copy.
-    if (!(thrown instanceof CodedError && thrown.errorName === 'AUTHENTICATION_FAILED')) throw thrown
-    return (await cachedSchema(calls, name)) ?? Promise.reject(thrown)
-  })
-  const schema = await withFallback(session, described, () => cachedSchema(calls, name))
+  const schema = await withFallback(session, documentSchema(calls, name), () => cachedSchema(calls, name))
   return {calls, schema, gaps: await gapsOf(calls, schema)}
 }
 
@@ -69,17 +63,4 @@ async function rememberedRouters(session: Session): Promise<readonly string[] | 
   const remembered = await rememberedMetadata(session, await session.reading())
   const addresses = remembered === null ? [] : await registeredRouters(remembered)
   return addresses.length === 0 ? null : session.connections.routerUrls(addresses)
-}
-
-/** The router's copy of the space's record, which has no count of documents. */
-async function cachedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema | null> {
-  const {data} = await calls.get(cachePath(db, space))
-  if (!isObject(data)) return null
-  return {
-    db,
-    space,
-    documents: null,
-    fields: documentFields(data.fields, data.indexes),
-    ...rangesIn(data.partition_rule),
-  }
 }
