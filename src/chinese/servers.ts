@@ -34,8 +34,8 @@ export const serversChinese = {
     'etcd 已满：请运行 vearchctl master etcd compact --reclaim，它也会清除 NOSPACE 告警',
   'name the configuration file of the cluster with --conf, or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]':
     '请用 --conf 指定集群的配置文件，或用 --etcd-user 和 --etcd-password-file 指定用户 root 和含有 signkey 的文件；若用户是在 etcd 中创建的，请设置 support_etcd_auth = true，并在 [etcd] 中设置 user_name 和 password',
-  'set user_name and password in [etcd]; without them, the signkey is sent, which has to be that of the master; after a change of the signkey, keep the former one as second_signkey':
-    '请在 [etcd] 中设置 user_name 和 password；未设置时会发送 signkey，它必须与 master 的相同；更换 signkey 后，请把原来的保留为 second_signkey',
+  'etcd gets user_name and password of [etcd], or else the signkey, and never --user: name the configuration file of the master with --conf; after a change of the signkey, keep the former one as second_signkey':
+    'etcd 收到的是 [etcd] 中的 user_name 和 password，未设置时是 signkey，而不是 --user：请用 --conf 指定 master 的配置文件；更换 signkey 后，请把原来的保留为 second_signkey',
   'remove the etcd user from the configuration, or enable authentication in etcd':
     '请从配置中去掉 etcd 用户，或在 etcd 中启用认证',
   'this needs an etcd user with the role root: --etcd-user and --etcd-password-file':

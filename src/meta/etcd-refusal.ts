@@ -73,7 +73,7 @@ export function etcdRefusal(message: string, cause: unknown): CodedError {
   }
   if (/authentication failed/.test(detail) || isStaleToken(detail)) {
     return denied(
-      sentence`set user_name and password in [etcd]; without them, the signkey is sent, which has to be that of the master; after a change of the signkey, keep the former one as second_signkey`,
+      sentence`etcd gets user_name and password of [etcd], or else the signkey, and never --user: name the configuration file of the master with --conf; after a change of the signkey, keep the former one as second_signkey`,
     )
   }
   if (refusesLogin(detail)) {

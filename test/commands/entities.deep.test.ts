@@ -236,6 +236,9 @@ describe('commands for entities', () => {
       [['defaultDocumentAdmin']],
       401,
     ])
+    const ann = ['--user', 'ann', '--password-file', renewed]
+    const {body: tested} = await command('context test', ...ann)
+    expect(tested.data).toContainEqual(expect.objectContaining({part: 'account', state: 'ok'}))
     // root needs its old password, which is the one that the command uses.
     expect((await command('user passwd root --new-password-file', renewed, '-y')).code).toBe(0)
     expect((await command('user delete ann', '-y')).code).toBe(5)

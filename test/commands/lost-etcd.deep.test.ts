@@ -104,7 +104,7 @@ describe('node start says on the terminal what it waits for', () => {
       const node = start('master', '--conf', conf)
       const denied = /^waiting for \d+ s: .*authentication failed/
       await repeats(node, denied)
-      expect(node.output).toMatch(/^hint: set user_name and password in \[etcd\]/m)
+      expect(node.output).toMatch(/^hint: etcd gets user_name and password of \[etcd\]/m)
     } finally {
       await secured.stop()
     }

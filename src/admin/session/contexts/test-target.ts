@@ -71,7 +71,11 @@ async function masterParts(session: Session): Promise<TestedPart[]> {
   if (masters.every(({state}) => state !== 'ok')) return masters
   const {user} = await session.connections.credentials()
   const account = await tested(session, 'account', user, async () => {
-    const {data} = await (await session.masters()).get('/dbs')
+    const {data} = await (await session.masters()).get('/dbs').catch((thrown: unknown) => {
+      // The password is checked before the privilege.
+      if (toCodedError(thrown).detail.includes("don't have privilege")) return {data: null}
+      throw thrown
+    })
     if (Array.isArray(data)) return `logged in, ${data.length} dbs visible`
     return isObject(data) ? 'logged in' : 'logged in, no dbs visible'
   })
