@@ -40,6 +40,7 @@ export interface FileFacts {
   readonly bytes: number
   /** The same for all hard links of one file. */
   readonly inode: string
+  readonly modifiedMs: number
 }
 
 type OpenOptions = {readonly create?: boolean; readonly readOnly?: boolean}
@@ -138,7 +139,7 @@ export const systemDisk: Disk = {
   exists: async (path) => (await stat(path).catch(nullIfMissing)) !== null,
   async stat(path) {
     const found = await stat(path, {bigint: true}).catch(nullIfMissing)
-    return found === null ? null : {bytes: Number(found.size), inode: `${found.dev} ${found.ino}`}
+    return found && {bytes: Number(found.size), inode: `${found.dev} ${found.ino}`, modifiedMs: Number(found.mtimeMs)}
   },
   copyTree: (from, to) => cp(from, to, {recursive: true, mode: constants.COPYFILE_FICLONE}),
   syncTree,

@@ -124,6 +124,20 @@ test('the rows of a table get the vectors of their texts, the last row of an id 
   expect(stored.data?.map(({title_vector: vector}) => Array.isArray(vector))).toEqual([true, false])
 })
 
+test('an import that the endpoint ends is resumed with the same model only', async () => {
+  await write({'pets.csv': ['title', ...Array.from({length: 200}, (_, at) => `cat ${at}`)].join('\n')})
+  const vectors = (count: number) => ({status: 200, body: {data: Array(count).fill({embedding: [1, 0, 0]})}})
+  endpoint.script.push(vectors(1), vectors(64), {status: 401})
+  const {body} = await importing('pets.csv', 'pets', '--create', ...embed('title'))
+  expect(body.error?.hint).toMatch(/OPENAI_API_KEY.*; 64 rows are done; .* --resume$/)
+  const dropped = await runCli(['space', 'fields', 'drop', 't/pets', 'title_vector', '--yes', '--conf', cluster.conf])
+  expect(dropped.code).toBe(0)
+  const withOther = embed('title').with(-2, 'other')
+  expect((await importing('pets.csv', 'pets', ...withOther, '--resume')).body.error?.code).toBe('GUARD_FAILED')
+  expect((await importing('pets.csv', 'pets', ...withOther, '--force=unfinished')).code).toBe(0)
+  expect(await cluster.ask('POST', '/document/count', {db_name: 't', space_name: 'pets'})).toMatchObject({total: 200})
+})
+
 test('the chunks of a file that the folder leaves out stay while it exists', async () => {
   await write({'mixed/a.md': 'a cat', 'mixed/b.rst': 'a dog'})
   const both = ['import', path('mixed'), path('mixed/b.rst'), '--format', 'text', '--into', 't/mixed']

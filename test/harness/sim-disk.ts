@@ -253,7 +253,7 @@ export class SimDisk implements Disk {
 
   async stat(path: string): Promise<FileFacts | null> {
     const node = this.#node(path)
-    return node instanceof Inode ? {bytes: node.cached.length, inode: String(node.number)} : null
+    return node instanceof Inode ? {bytes: node.cached.length, inode: String(node.number), modifiedMs: 0} : null
   }
 
   async syncDirectory(path: string): Promise<void> {

@@ -1,4 +1,4 @@
-import {mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
+import {mkdtemp, readFile, rm, utimes, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, expect, test} from 'vitest'
@@ -26,12 +26,14 @@ const options: ImportOptions = {
 async function interrupted(name: string, disk: Disk = env.disk) {
   await writeFile(path, 'id\na\nb\nc\n')
   await writeFile(vectors.path, '[1]\n[2]\n[3]\n')
-  const place = {path, statePath: join(directory, name), mayBegin: true}
+  const place = {path, statePath: join(directory, name), mayBegin: true, models: '[]'}
   const ledger = new ImportLedger({...env, disk}, file, place.statePath, await startingState(env, place, options))
   await ledger.finish(0, {keys: ['a'], refused: [{place: 3, field: null, value: null, reason: 'no', document: {}}]})
   await ledger.save()
   await ledger.close()
-  return {ledger, resume: (more = {}) => startingState(env, place, {...options, resume: true, ...more})}
+  const resume = (more = {}, models = '[]') =>
+    startingState(env, {...place, models}, {...options, resume: true, ...more})
+  return {ledger, resume}
 }
 
 test('an import is resumed only with the sheet, the columns and the vectors that it began with', async () => {
@@ -40,8 +42,19 @@ test('an import is resumed only with the sheet, the columns and the vectors that
   const other = 'had another sheet, other vectors or other options'
   await expect(resume({reading: {...plainReading, sheet: 'B'}})).rejects.toThrow(other)
   await expect(resume({map: new Map([['title', 'id']])})).rejects.toThrow(other)
+  await expect(resume({}, '[{"model":"other"}]')).rejects.toThrow(other)
   await writeFile(vectors.path, '[4]\n[5]\n[6]\n')
   await expect(resume()).rejects.toThrow(other)
+})
+
+test('a file that was modified is not resumed, and begins again with the same ids for the same rows', async () => {
+  const {ledger, resume} = await interrupted('modified')
+  await utimes(path, 1, 1)
+  await expect(resume()).rejects.toThrow('has changed since its import was interrupted')
+  const again = {resume: false, startsAgain: true}
+  expect(await resume(again)).toMatchObject({rows: 0, idPrefix: ledger.state.idPrefix})
+  const ofOtherSheet = await resume({...again, reading: {...plainReading, sheet: 'B'}})
+  expect(ofOtherSheet.idPrefix).not.toBe(ledger.state.idPrefix)
 })
 
 test('refused rows of a file in a read-only folder are kept with the state', async () => {

@@ -78,7 +78,8 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
 
   const statePath = isFile ? await statePathOf(session, job) : null
   const mayBegin = !options.resume || !isFirst || schema.documents === 0
-  const start = await startingState(env, {path, statePath, mayBegin}, options)
+  const models = JSON.stringify(schema.fields.flatMap(({embedding}) => embedding ?? []))
+  const start = await startingState(env, {path, statePath, mayBegin, models}, options)
   const ledger = new ImportLedger(env, file, statePath, start)
   if (start.rows === 0) await env.disk.remove(ledger.refusedPath)
 
@@ -237,10 +238,9 @@ function interrupted(thrown: unknown, {rows, refused}: ImportState, isFile: bool
   if (rows === refused) return thrown
   const {errorName, said} = toCodedError(thrown)
   const done = sentence`of the first ${rows} rows, ${rows - refused} were imported and ${refused} refused`
-  const hint =
-    isFile && ['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT'].includes(errorName)
-      ? sentence`${rows} rows are done; to continue, run the same command with --resume`
-      : joined([done, ...(said.hint === undefined ? [] : [said.hint])], '; ')
+  const resume = sentence`${rows} rows are done; to continue, run the same command with --resume`
+  const own = said.hint === undefined || (isFile && passingErrors.has(errorName)) ? [] : [said.hint]
+  const hint = joined(isFile && !['USAGE', 'NOT_FOUND'].includes(errorName) ? [...own, resume] : [done, ...own], '; ')
   return new CodedError(errorName, said.detail, {cause: thrown, hint})
 }
 

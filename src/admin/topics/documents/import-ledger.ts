@@ -34,6 +34,10 @@ export interface ImportState {
   readonly content: string
   /** A hash of the options that decide which documents the rows become. Earlier versions kept none. */
   readonly mapping?: string
+  /** The models that the fields of the space record. Absent, like `modifiedMs`, in the state of earlier versions. */
+  readonly models?: string
+  /** Of the file, because `content` covers only its size and its beginning. */
+  readonly modifiedMs?: number
   /** The file with refused rows, if it cannot be beside the imported one. */
   readonly refusedPath?: string
 }
@@ -164,16 +168,20 @@ export class ImportLedger {
  */
 export async function startingState(
   {disk, random}: Env,
-  {path, statePath, mayBegin}: {path: string; statePath: string | null; mayBegin: boolean},
+  {path, statePath, mayBegin, models}: {path: string; statePath: string | null; mayBegin: boolean; models: string},
   options: ImportOptions,
 ): Promise<ImportState> {
   const {resume, startsAgain} = options
   const mapping = statePath === null ? '' : await mappingOf(disk, options)
+  const content = statePath === null ? '' : await contentOf(disk, path)
+  const facts = statePath === null ? null : await disk.stat(path)
+  const now = {content, mapping, models, modifiedMs: facts?.modifiedMs ?? 0}
   const earlier = statePath === null ? null : await readImportState(disk, statePath)
+  const isSame = (...keys: (keyof typeof now)[]) => keys.every((key) => (earlier?.[key] ?? now[key]) === now[key])
   if (earlier !== null) {
-    const isSameFile = earlier.content === (await contentOf(disk, path))
-    if (isSameFile && earlier.rows === 0) return {...earlier, mapping}
-    if (isSameFile && resume && (earlier.mapping ?? mapping) === mapping) return earlier
+    const isSameFile = isSame('content', 'modifiedMs')
+    if (isSame('content') && earlier.rows === 0) return {...earlier, ...now}
+    if (isSameFile && resume && isSame('mapping', 'models')) return earlier
     if (resume) {
       const detail = isSameFile
         ? sentence`the interrupted import of ${path} had another sheet, other vectors or other options`
@@ -189,9 +197,10 @@ export async function startingState(
       hint: sentence`leave out --resume`,
     })
   }
-  const idPrefix = `${Buffer.from(random.bytes(5)).toString('hex')}-`
-  const content = statePath === null ? '' : await contentOf(disk, path)
-  return {rows: 0, refused: 0, refusedBytes: 0, keyBytes: 0, idPrefix, content, mapping}
+  // The same rows get the same ids, so that those without one are not doubled.
+  const kept = isSame('content', 'mapping') ? earlier?.idPrefix : undefined
+  const idPrefix = kept ?? `${Buffer.from(random.bytes(5)).toString('hex')}-`
+  return {rows: 0, refused: 0, refusedBytes: 0, keyBytes: 0, idPrefix, ...now}
 }
 
 async function mappingOf(disk: Disk, {reading, map, skip, vectors, decimal, dates, usesRowNumbers}: ImportOptions) {
