@@ -9,11 +9,10 @@
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import {exitCode} from '../../../errors/codes.js'
-import {isPassing} from '../../../errors/passing-errors.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {type OpenSpace, openSpace} from '../documents/open-space.js'
+import {patiently} from '../documents/patiently.js'
 import {routerUrls} from '../documents/router-calls.js'
 import {type SentDocument, UpsertCalls} from '../documents/upsert-calls.js'
 import {UpsertWindow} from '../documents/upsert-window.js'
@@ -61,8 +60,6 @@ type States = Readonly<Record<Side, SideState>>
 export type Comparison = Readonly<{before: States; compared: RoundProgress; searched: SearchComparison}>
 
 const saveEveryMs = 1_000
-const retryMs = 1_000
-const retriesMax = 60
 
 export class SpaceMigration {
   readonly #name: string
@@ -231,19 +228,7 @@ export class SpaceMigration {
     return UpsertCalls.open(target, {db, space, routers, window: new UpsertWindow(), onWait: this.options.onWait})
   }
 
-  async #patiently<T>(request: () => Promise<T>): Promise<T> {
-    const {env, signal} = this.sessions.target
-    for (let retries = 0; ; retries++) {
-      try {
-        return await request()
-      } catch (thrown) {
-        const mayPass =
-          thrown instanceof CodedError &&
-          (isPassing(thrown) || thrown.exitCode === exitCode.unreachable || thrown.errorName === 'INTERNAL_ERROR')
-        if (!mayPass || retries === retriesMax || signal.aborted) throw thrown
-        if (retries % 10 === 0) this.options.onWait(thrown.detail)
-        await env.clock.sleep(retryMs, signal)
-      }
-    }
+  #patiently<T>(request: () => Promise<T>): Promise<T> {
+    return patiently(this.sessions.target, this.options.onWait, request)
   }
 }

@@ -7,6 +7,7 @@ import {CodedError} from '../../../../errors/coded-error.js'
 import type {MasterCalls} from '../../../session/master-calls.js'
 import type {BuiltDocument} from '../document-builder.js'
 import type {DocumentField, DocumentSchema, EmbeddingSpec} from '../document-schema.js'
+import {patiently} from '../patiently.js'
 import {type DocumentRecord, getDocuments} from '../read-documents.js'
 import type {ProposedField} from '../space-proposal.js'
 import type {RefusedDocument} from '../upsert-calls.js'
@@ -96,7 +97,7 @@ export class DocumentEmbedding {
     private readonly calls: MasterCalls,
     private readonly schema: DocumentSchema,
     url: string | undefined,
-    options: ModelOptions,
+    private readonly options: ModelOptions,
   ) {
     this.#embedders = embeddedFields(schema).map((field) => [field, embedderOf(field, url, options)])
   }
@@ -153,7 +154,9 @@ export class DocumentEmbedding {
     const textOf = (values: DocumentRecord) =>
       embedding.fields.flatMap((field) => String(values[field] ?? '').trim() || []).join('\n')
     const selection = {filters: null, fields: [...embedding.fields, name], hasVectors: true, isCurrent: true}
-    const stored = await getDocuments(this.calls, this.schema, [...new Set(documents.map(({id}) => id))], selection)
+    const read = () => getDocuments(this.calls, this.schema, [...new Set(documents.map(({id}) => id))], selection)
+    const onWait = (reason: string) => this.options.onNote(sentence`trying again: ${reason}`)
+    const stored = await patiently(this.options, onWait, read)
     const storedById = new Map(stored.map((document) => [document._id, document]))
     const texts = documents.map(({id, json}) => {
       const values = parseJson(json)
