@@ -42,6 +42,12 @@ test('a text that is refused does not stop the others', async () => {
   ])
 })
 
+test('an endpoint that refuses every text is an error, and no text is blamed', async () => {
+  script.push(...Array(20).fill({status: 400, body: {error: 'invalid model'}}))
+  await expect(embedder().embed(['a', 'b', 'c', 'd'])).rejects.toThrow('status 400: invalid model')
+  expect(requests.map(({input}) => input.join())).toEqual(['a,b,c,d', 'a,b', 'a', 'text'])
+})
+
 test('what passes is tried again, after the time that the endpoint asks for', async () => {
   script.push(
     {status: 429, headers: {'retry-after': '7'}},
@@ -72,7 +78,8 @@ test.each([
   ['a used quota', {status: 429, body: {error: {message: 'pay', code: 'insufficient_quota'}}}, /429: pay/],
   ['an unknown model', {status: 404, body: {error: {message: 'no model m'}}}, /404: no model m/],
   ['a redirection', {status: 307, headers: {location: `${url}/embeddings`}}, /status 307/],
-  ['no vector', vectors(), /one vector for each text/],
+  ['no vector', vectors(), /status 200: {"data":\[\]}/],
+  ['an error with status 200', {status: 200, body: {error: {message: 'add credits'}}}, /200: add credits/],
   ['two vectors', vectors([1, 0, 0], [1, 0, 0]), /one vector for each text/],
   ['a gap', vectors([1, null, 0]), /one vector for each text/],
   ['another dimension', vectors([1, 0]), /2 numbers, and the field has 3/],

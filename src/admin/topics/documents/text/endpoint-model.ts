@@ -1,6 +1,6 @@
 /** A model behind OpenAI's embeddings API, with the limits of its reference and the retries of its clients. */
 import {Buffer} from 'node:buffer'
-import {isObject} from '../../../../entity/json.js'
+import {isObject, type JsonObject} from '../../../../entity/json.js'
 import {sentence, type Text} from '../../../../entity/sentence.js'
 import {BackOff} from '../../../../env/tasks/back-off.js'
 import {withTimeout} from '../../../../env/tasks/with-timeout.js'
@@ -14,7 +14,7 @@ const requestMax = {texts: 2_048, bytes: 300_000}
 const retriesMax = {patient: 8, otherwise: 2}
 const backOffBounds = {firstMs: 500, mostMs: 30_000}
 const retryAfterMsMax = 60_000
-const answerTimeoutMs = 300_000
+const answerTimeoutMs = {patient: 300_000, otherwise: 30_000}
 /** The request is too large, or one of its texts is. */
 const refusalStatuses = [400, 413, 422]
 const messageCharactersMax = 300
@@ -40,6 +40,7 @@ interface Answer {
 export function endpointModel(model: string, address: string, options: ModelOptions): EmbeddingModel {
   const {env, environment, signal, isPatient, onNote} = options
   const url = endpointUrl(address)
+  const mode = isPatient ? 'patient' : 'otherwise'
   // Whoever may create a space chooses its address, and must not get the key of those who search it.
   const isKeyFor = () => url === endpointUrl(environment.OPENAI_BASE_URL || openAiUrl)
   const ownKey = environment.OPENAI_API_KEY?.trim() ?? ''
@@ -47,7 +48,7 @@ export function endpointModel(model: string, address: string, options: ModelOpti
   const headers = {'content-type': 'application/json', ...(key === null ? {} : {authorization: `Bearer ${key}`})}
 
   const ask = (input: readonly string[]): Promise<Answer> =>
-    withTimeout({clock: env.clock, signal}, answerTimeoutMs, async (until) => {
+    withTimeout({clock: env.clock, signal}, answerTimeoutMs[mode], async (until) => {
       const body = JSON.stringify({model, input, encoding_format: 'float'})
       const reply = await fetch(`${url}/embeddings`, {method: 'POST', headers, body, redirect: 'manual', signal: until})
       const after = reply.headers.get('retry-after') ?? '0'
@@ -73,7 +74,7 @@ export function endpointModel(model: string, address: string, options: ModelOpti
 
   const askAgain = async (input: readonly string[]): Promise<Answer> => {
     const backOff = new BackOff(env, backOffBounds)
-    for (let left = isPatient ? retriesMax.patient : retriesMax.otherwise; ; left--) {
+    for (let left = retriesMax[mode]; ; left--) {
       const answer = await ask(input)
       if (!isPassing(answer)) return answer
       if (left === 0) throw new CodedError('SERVICE_UNAVAILABLE', reasonOf(answer))
@@ -90,10 +91,14 @@ export function endpointModel(model: string, address: string, options: ModelOpti
     if (isLarge && texts.length > 1) return inHalves()
     const answer = await askAgain(texts)
     const {status, body} = answer
-    if (status === 200) return resultsIn(body, texts.length, url)
-    if (refusalStatuses.includes(status)) return texts.length > 1 ? inHalves() : [{refusal: reasonOf(answer)}]
+    const items = objectsAmong(objectOrNull(body)?.data)
+    if (status === 200 && items.length > 0) return resultsIn(items, texts.length, url)
+    const isRefusal = refusalStatuses.includes(status)
+    if (isRefusal && texts.length > 1) return inHalves()
+    // An endpoint that refuses every text, as for an unknown model, says nothing about this one.
+    if (isRefusal && (await askAgain(['text'])).status === 200) return [{refusal: reasonOf(answer)}]
     if (status !== 401 && status !== 403)
-      throw new CodedError(status === 429 ? 'SERVICE_UNAVAILABLE' : 'USAGE', reasonOf(answer))
+      throw new CodedError([200, 429].includes(status) ? 'SERVICE_UNAVAILABLE' : 'USAGE', reasonOf(answer))
     const hint =
       key === null
         ? sentence`no key was sent; to send one to this address, set OPENAI_API_KEY and OPENAI_BASE_URL=${url}`
@@ -108,8 +113,7 @@ function isPassing({status, body}: Answer): boolean {
   return status >= 500 || [0, 408, 409].includes(status) || (status === 429 && !body.includes('insufficient_quota'))
 }
 
-function resultsIn(body: string, count: number, url: string): ModelResult[] {
-  const items = objectsAmong(objectOrNull(body)?.data)
+function resultsIn(items: readonly JsonObject[], count: number, url: string): ModelResult[] {
   const byIndex = new Map(items.map(({index, embedding}, at) => [index ?? at, embedding]))
   return Array.from({length: count}, (_, at) => {
     const numbers = byIndex.get(at)
