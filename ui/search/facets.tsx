@@ -64,6 +64,8 @@ export function Facets({space, fields: all, search: whole, filters, picks, round
   })
   const isFiltered = filters !== undefined || pickedConditions(picks, all).length > 0
   const failure = useful.failure ?? counted.failure
+  // After a failure, the counts are those of an earlier search. What is picked stays, so that it can be cleared.
+  const shown = (counted.value ?? []).map((facet) => (counted.failure === null ? facet : {...facet, values: []}))
   const toggle = (field: string, value: Value) => {
     const picked = picks.get(field) ?? []
     onChange(
@@ -73,7 +75,7 @@ export function Facets({space, fields: all, search: whole, filters, picks, round
   return (
     <>
       {failure !== null && <Failure reason={failure} />}
-      {(counted.value ?? []).map(({field, values}) => {
+      {shown.map(({field, values}) => {
         const picked = picks.get(field) ?? []
         const unlisted = picked.filter((value) => !values.some((each) => each.value === value))
         const rows = [...values, ...unlisted.map((value) => ({value, count: null}))]
@@ -93,7 +95,7 @@ export function Facets({space, fields: all, search: whole, filters, picks, round
           )
         )
       })}
-      {counted.value?.some(({values}) => values.length > 0) && (
+      {shown.some(({values}) => values.length > 0) && (
         <p class="fine">
           {search === null
             ? t(
