@@ -5,12 +5,12 @@
  */
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
 import {join} from 'node:path'
-import {withConfigurationKeys} from '../dist/src/cli/help/configuration-reference.js'
-import {withContents} from '../dist/src/cli/help/page-contents.js'
-import {referencePage} from '../dist/src/cli/help/reference.js'
-import {withVearchCommands} from '../dist/src/cli/help/vearch-reference.js'
-import {withLimits} from '../dist/src/entity/limits.js'
-import {withMetrics} from '../dist/src/metrics/reference.js'
+import {referencePage} from '../dist/bin/manual/command-reference.js'
+import {withConfigurationKeys} from '../dist/bin/manual/configuration-reference.js'
+import {withLimits} from '../dist/bin/manual/limit-reference.js'
+import {withMetrics} from '../dist/bin/manual/metric-reference.js'
+import {withContents} from '../dist/bin/manual/page-contents.js'
+import {withVearchCommands} from '../dist/bin/manual/vearch-reference.js'
 
 const root = join(import.meta.dirname, '..')
 const manifest = JSON.parse(readFileSync(join(root, 'dist', 'manifest.json'), 'utf8'))

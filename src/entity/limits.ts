@@ -2,7 +2,6 @@
  * The limits of requests. What checks a limit, its error, the table in `docs/rest.md` and the tests take it from
  * here.
  */
-import {markdownRows, withGenerated} from './markdown-rows.js'
 
 export interface Limit {
   /** What is counted, as the manual names it. */
@@ -64,18 +63,3 @@ export const limits = {
   routerBody: {what: 'an upsert', max: 256 * mib, unit: 'bytes'},
   masterBody: {what: 'a request to a master', max: 16 * mib, unit: 'bytes'},
 } as const satisfies Readonly<Record<string, Limit>>
-
-/** `docs/rest.md` with the table of limits as it ought to be. Throws if the page has no place for it. */
-export function withLimits(page: string): string {
-  const rows = Object.values<Limit>(limits).map((limit) => [limit.what, boundOf(limit)])
-  return withGenerated(page, 'limits', markdownRows(['what', 'at most'], rows))
-}
-
-function boundOf({max, unit, note}: Limit): string {
-  const bound = unit === undefined ? max.toLocaleString('en') : bytesText(max)
-  return note === undefined ? bound : `${bound}; ${note}`
-}
-
-function bytesText(bytes: number): string {
-  return bytes % mib === 0 ? `${bytes / mib} MiB` : `${bytes.toLocaleString('en')} bytes`
-}

@@ -2,7 +2,7 @@
 import {readdir, readFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {describe, expect, test} from 'vitest'
-import {withConfigurationKeys} from '../../src/cli/help/configuration-reference.js'
+import {withConfigurationKeys} from '../../bin/manual/configuration-reference.js'
 import {loadConfig} from '../../src/config/load.js'
 
 const page = await readFile('docs/configuration-keys.md', 'utf8')

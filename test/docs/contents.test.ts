@@ -1,6 +1,6 @@
 import {readdirSync, readFileSync} from 'node:fs'
 import {expect, test} from 'vitest'
-import {withContents} from '../../src/cli/help/page-contents.js'
+import {withContents} from '../../bin/manual/page-contents.js'
 
 const place = '<!-- generated: contents -->'
 

@@ -1,6 +1,6 @@
 import {readFile} from 'node:fs/promises'
 import {expect, test} from 'vitest'
-import {withLimits} from '../../src/entity/limits.js'
+import {withLimits} from '../../bin/manual/limit-reference.js'
 
 test('the page on requests has every limit (npm run docs)', async () => {
   const page = await readFile('docs/rest.md', 'utf8')

@@ -5,7 +5,7 @@ import {existsSync} from 'node:fs'
 import {readdir, readFile} from 'node:fs/promises'
 import {join, posix} from 'node:path'
 import {describe, expect, test} from 'vitest'
-import {anchorsOf} from '../../src/cli/help/page-contents.js'
+import {anchorsOf} from '../../bin/manual/page-contents.js'
 import {type Page, readPage} from './page.js'
 
 const sourceFolders = ['src', 'commands', 'bin', 'demo', 'bench', 'test']

@@ -1,4 +1,4 @@
-import {anchorsOf} from '../../src/cli/help/page-contents.js'
+import {anchorsOf} from '../../bin/manual/page-contents.js'
 
 /** A page of Markdown as GitHub shows it: where a link may lead within it, and where its own links lead. */
 export interface Page {

@@ -1,5 +1,5 @@
-import {markdownRows, withGenerated} from '../entity/markdown-rows.js'
-import {families, type MetricFamily} from './families.js'
+import {families, type MetricFamily} from '../../src/metrics/families.js'
+import {markdownRows, withGenerated} from './markdown-rows.js'
 
 /** `docs/metrics.md` with the table of metrics as it ought to be. Throws if the page has no place for it. */
 export function withMetrics(page: string): string {

@@ -1,5 +1,5 @@
 /** Writes the list of all commands in Markdown, from the manifest. Their flags and details are left to `--help`. */
-import {argumentNames, type Manifest, type ManifestCommand, type ManifestFlag} from '../manifest.js'
+import {argumentNames, type Manifest, type ManifestCommand, type ManifestFlag} from '../../src/cli/manifest.js'
 import {anchorsOf} from './page-contents.js'
 
 const loneCommands = 'General'

@@ -1,7 +1,7 @@
 /** The tables of `docs/vearch.md` that say what each command does on a Vearch. They are made from the table that the commands consult. */
-import {type Lack, lacksOfVearch} from '../../admin/session/product/capabilities.js'
-import {markdownRows, withGenerated} from '../../entity/markdown-rows.js'
-import type {Manifest} from '../manifest.js'
+import {type Lack, lacksOfVearch} from '../../src/admin/session/product/capabilities.js'
+import type {Manifest} from '../../src/cli/manifest.js'
+import {markdownRows, withGenerated} from './markdown-rows.js'
 
 /** Commands that work, but not quite as on our clusters. */
 const notes: readonly (readonly [commands: readonly string[], note: string])[] = [

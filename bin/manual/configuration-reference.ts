@@ -2,9 +2,9 @@
  * The keys of the configuration file as tables of Markdown, from the schema: what is documented is what is read. The rest of
  * `docs/configuration-keys.md` is written by hand and stays as it is.
  */
-import type {ConfigKey} from '../../config/key.js'
-import {deadAnywhere, deadKeys, type SectionName, schema} from '../../config/schema.js'
-import {markdownRows, withGenerated} from '../../entity/markdown-rows.js'
+import type {ConfigKey} from '../../src/config/key.js'
+import {deadAnywhere, deadKeys, type SectionName, schema} from '../../src/config/schema.js'
+import {markdownRows, withGenerated} from './markdown-rows.js'
 
 /** The page with its generated parts as they ought to be. Throws if it has no place for one of them. */
 export function withConfigurationKeys(page: string): string {

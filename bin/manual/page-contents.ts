@@ -1,5 +1,5 @@
 /** The contents with which a long page of the manual begins, made from its headings. */
-import {withGenerated} from '../../entity/markdown-rows.js'
+import {withGenerated} from './markdown-rows.js'
 
 /** A page that has no place for its contents stays as it is. */
 export function withContents(page: string): string {
