@@ -55,7 +55,7 @@ export const routines: readonly Mutant[] = [
   ),
   restart(
     'restart no router',
-    'const [due] = dueSteps(record, all);',
-    "const due = dueSteps(record, all).find(({process}) => process.roles[0] !== 'router');",
+    'const open = dueSteps(record, all);',
+    "const open = dueSteps(record, all).filter(({process}) => process.roles[0] !== 'router');",
   ),
 ]
