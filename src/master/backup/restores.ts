@@ -132,13 +132,15 @@ export class Restores {
           track &&
           at && {prefix: trackPrefix(source, run.id, former), after: track.after, index: track.index, at}
         const request = {partitionId: partition.id, space, storage, source, state, ...(replay && {replay})}
+        const attempt = async () => {
+          // After this master has lost its lease, the space may be removed already, and the replica would stay as an orphan.
+          await task.assertClaimed(own).catch((thrown: unknown) => failed.abort(thrown))
+          own.signal.throwIfAborted()
+          return callServer(this.dependencies, node, 'restorePartition', request, own)
+        }
         try {
-          const {replaysLog} = await persistently(
-            this.dependencies,
-            {what: `partition ${partition.id} on node ${node}`, waits: task.waits},
-            own,
-            () => callServer(this.dependencies, node, 'restorePartition', request, own),
-          )
+          const what = `partition ${partition.id} on node ${node}`
+          const {replaysLog} = await persistently(this.dependencies, {what, waits: task.waits}, own, attempt)
           if (at !== undefined && !replaysLog)
             throw refused(`node ${node} runs an earlier version, which can not restore to a time`)
           task.oneDone()
