@@ -180,7 +180,7 @@ interface SeenTask {
   readonly isInterrupted: boolean
 }
 
-/** Masters that do not answer for a while do not end the wait: the work may go on without them. */
+/** Masters that do not answer, or do not reach etcd, do not end the wait: the work may go on without them. */
 async function ended(
   session: Session,
   read: (until: AbortSignal) => Promise<SeenTask>,
@@ -192,9 +192,9 @@ async function ended(
     session.signal.throwIfAborted()
     const silent: SeenTask | null = seen && {...seen, waitsFor: 'the request for its progress: no master responds'}
     seen = await withTimeout({clock}, pollTimeoutMs, (late) =>
-      read(late).catch((thrown: unknown) =>
-        late.aborted ? silent : tolerating('SERVICE_UNAVAILABLE', silent)(thrown),
-      ),
+      read(late)
+        .catch(tolerating('META_UNREACHABLE', silent))
+        .catch((thrown: unknown) => (late.aborted ? silent : tolerating('SERVICE_UNAVAILABLE', silent)(thrown))),
     )
     if (seen !== null) {
       const {row, waitsFor} = seen

@@ -5,7 +5,7 @@ import {exitCode as exitCodes} from '../../../errors/codes.js'
 import {Keys} from '../../../meta/keys.js'
 import {authorityOf} from '../../../node/etcd-spec.js'
 import {storeFault, unnamedCluster} from '../../diagnosis/store-fault.js'
-import type {Message} from '../../messages/message.js'
+import {type Message, texts} from '../../messages/message.js'
 import {readConfig} from '../../session/config/read-config.js'
 import {isVearch} from '../../session/product/product.js'
 import {recordsUnder} from '../../session/records/records.js'
@@ -14,6 +14,11 @@ import {expiredCertificate} from '../../snapshot/answer.js'
 import {within} from '../../snapshot/asking.js'
 import {rememberedMetadata} from '../../snapshot/remembered-metadata.js'
 import {registeredMaster} from '../../snapshot/states/registered-master.js'
+
+const say = texts({
+  'store.answers':
+    'etcd responds to this machine now; if the error stays, a master may be cut off from it: vearchctl health --explain',
+})
 
 /** The operating system answers, however busy etcd is. */
 const portTimeoutMs = 500
@@ -25,18 +30,22 @@ const probeTimeoutMs = 500
  * is not to blame, and nobody must be told to restart it.
  */
 export async function checkedTimeout(session: Session, error: CodedError): Promise<CodedError> {
-  const {connections, env, options, isLive} = session
+  const {connections, options, isLive} = session
   if (!isLive || error !== session.signal.reason || !error.detail.includes(await connections.place())) return error
+  if (!(await doesStoreAnswer(session))) return error
+  const detail = sentence`the command did not end within ${options.timeoutMs} ms, although etcd responds`
+  const hint = sentence`to see what does not respond: vearchctl health --explain`
+  return new CodedError('TIMEOUT', detail, {outcome: error.outcome, hint})
+}
+
+function doesStoreAnswer(session: Session): Promise<boolean> {
+  const {connections, env, options} = session
   const read = async (signal: AbortSignal) => {
     const {memberPrefix} = new Keys(await session.cluster())
     for await (const _ of (await connections.reader()).pages(memberPrefix, {signal})) break
     return true
   }
-  if (!(await within(read, env, {signal: options.interrupt, nodeTimeoutMs: probeTimeoutMs}).catch(() => false)))
-    return error
-  const detail = sentence`the command did not end within ${options.timeoutMs} ms, although etcd responds`
-  const hint = sentence`to see what does not respond: vearchctl health --explain`
-  return new CodedError('TIMEOUT', detail, {outcome: error.outcome, hint})
+  return within(read, env, {signal: options.interrupt, nodeTimeoutMs: probeTimeoutMs}).catch(() => false)
 }
 
 /** What to do about an error that etcd caused, also if a master reported it. Null if etcd has no part in it. */
@@ -59,6 +68,7 @@ export async function storeAdvice(
   if (!isNamed && outcome !== 'unknown' && ports.every(([, state]) => state === 'closed'))
     return unnamedCluster(endpoints)
   if (!isOfStore) return null
+  if (ports.every(([, state]) => state === 'open') && (await doesStoreAnswer(session))) return say('store.answers')
   const loaded = target.conf === null ? null : await readConfig(session.env, target.conf)
   const naming = target.etcd === null ? loaded : null
   const {global, masters} = loaded?.config ?? {global: null, masters: []}
