@@ -317,8 +317,8 @@ export const findingsChinese = {
   'it refuses writes: the {nodes|replica|replicas} on {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new':
     '它拒绝写入：节点 {nodes} 上的副本没有保存任何新数据',
   'router or master without contact to servers': '路由节点或 master 与服务器失去联系',
-  'The servers answer commands, but not this router or master. The clients of such a router get errors or partial answers, and such a master fails to create spaces, move replicas and make backups. Either it has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with its configuration file, shows which.':
-    '这些服务器能响应命令，但不响应该路由节点或 master。这样的路由节点会向客户端返回错误或不完整的结果，这样的 master 无法创建空间、迁移副本或备份。可能是它的 global.signkey 或 [tls] 与服务器不同，也可能是从它所在的机器无法访问服务器的 rpc_port。在该机器上用它的配置文件运行 `vearchctl node ping` 即可区分。',
+  'The servers answer commands, but not this router or master. The clients of such a router get errors or partial answers, and such a master fails to create spaces, move replicas and make backups; another master takes over its background tasks only when it is stopped. Either it has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with its configuration file, shows which.':
+    '这些服务器能响应命令，但不响应该路由节点或 master。这样的路由节点会向客户端返回错误或不完整的结果，这样的 master 无法创建空间、迁移副本或备份；只有停止它之后，其他 master 才会接管它的后台任务。可能是它的 global.signkey 或 [tls] 与服务器不同，也可能是从它所在的机器无法访问服务器的 rpc_port。在该机器上用它的配置文件运行 `vearchctl node ping` 即可区分。',
   'it does not reach {nodes|node|nodes} {nodes}: {detail}': '它无法连接节点 {nodes}：{detail}',
   'server without contact to leaders': '服务器与主副本失去联系',
   'The server answers commands, but it has no contact with the leaders of its partitions, so its replicas get no new documents. Something between the servers blocks the raft ports, for example a firewall. `vearchctl node ping` tries each port from this machine; try them also from the leaders.':

@@ -96,6 +96,11 @@ export const statesChinese = {
     '节点 {node} 的文件在其运行时被删除：它停止时，所保存的数据就会丢失',
   'node {node} has replicas but is not registered': '节点 {node} 有副本，但未注册',
   'master {master}[ at {address}] is not responding: {detail}': 'master {master}[（{address}）]无响应：{detail}',
+  'master {master}[ at {address}] does not reach etcd': 'master {master}[（{address}）]无法连接 etcd',
+  'it does not reach etcd, so it does no work: look at the network between its machine and the members of etcd':
+    '它无法连接 etcd，因此不执行任何工作：请检查它所在的机器与 etcd 成员之间的网络',
+  'etcd responds to this machine now; if the error stays, a master may be cut off from it: vearchctl health --explain':
+    'etcd 现在能响应本机；若错误持续，可能有 master 无法连接 etcd：vearchctl health --explain',
   'cannot read the status of etcd: {detail}': '无法读取 etcd 的状态：{detail}',
   'cannot read the status of etcd: {detail}; its records are {age} old, from {at}':
     '无法读取 etcd 的状态：{detail}；所用记录已有 {age}，截至 {at}',

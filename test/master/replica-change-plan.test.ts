@@ -114,7 +114,7 @@ describe('the next step of a change', () => {
     [
       'without a leader, the change waits',
       {voters: three, leader: null, change: move(3, 4)},
-      'wait at begin for the partition to have a leader',
+      'wait at begin for a leader of the partition that the master reaches',
     ],
     [
       'a joint membership must be left first',

@@ -52,7 +52,7 @@ export type NextStep =
 
 export function nextStep(change: ReplicaChange, observed: ObservedGroup): NextStep {
   const {leader, isAlive} = observed
-  if (leader === null) return wait('begin', 'the partition to have a leader')
+  if (leader === null) return wait('begin', 'a leader of the partition that the master reaches')
   const {membership} = leader
   if (isJoint(membership)) return wait('promote', 'the change of the raft members to complete')
   const isVoter = (node: NodeId | undefined) => node !== undefined && membership.voters.includes(node)

@@ -851,6 +851,15 @@ const rows: readonly Row[] = [
     ['master m1'],
     nothing,
   ],
+  [
+    'a master that does not reach etcd, which answers the command',
+    'VC140',
+    (cluster) => {
+      cluster.masters = [fromMaster('http://10.0.0.9:8817', {isCutOff: true})]
+    },
+    ['master http://10.0.0.9:8817'],
+    nothing,
+  ],
   ['an etcd database with much free space inside', 'VC125', store(600_000_000), ['cluster'], nothing],
   [
     'an etcd member without a master record',

@@ -16,6 +16,9 @@ const say = texts({
     'accepts connections but does not respond: the process is busy or frozen; if this lasts, end it and start it again',
   'VC140.taken':
     'it is not running, and another program listens at its address ({detail}): end that or change api_port, then start the master',
+  'VC140.cutOff':
+    'it does not reach etcd, so it does no work: look at the network between its machine and the members of etcd',
+  'health.masterWithoutStore': 'master {master}[ at {address}] does not reach etcd',
   'health.master': 'master {master}[ at {address}] is not responding: {detail}',
 })
 
@@ -37,9 +40,18 @@ export const vc140 = doctorCheck({
       yield {subject: ofCluster, message: fault.message, evidence: [says], next: fault.next}
     }
     for (const answer of masters) {
+      const name = masterUrlOf(answer)
+      if (answer.answered && answer.value.isCutOff && store.answered) {
+        yield {
+          subject: ofMaster(name),
+          health: degradation(say('health.masterWithoutStore', masterNamed(name, metadata))),
+          message: say('VC140.cutOff'),
+          evidence: [evidence(answer.source, {cut_off: true})],
+          next: 'vearchctl master etcd status',
+        }
+      }
       if (answer.answered || !isNotResponding(answer.noAnswer)) continue
       const {source, noAnswer} = answer
-      const name = masterUrlOf(answer)
       const started = registeredMaster(name, 'api_port', metadata)
       const facts = startFacts(snapshot)
       const isUnregistered = started === null && masters.some(({answered}) => answered)

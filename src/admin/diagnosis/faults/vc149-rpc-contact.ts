@@ -22,7 +22,7 @@ export const vc149 = doctorCheck({
   severity: 'warning',
   title: 'router or master without contact to servers',
   explanation:
-    'The servers answer commands, but not this router or master. The clients of such a router get errors or partial answers, and such a master fails to create spaces, move replicas and make backups. Either it has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with its configuration file, shows which.',
+    'The servers answer commands, but not this router or master. The clients of such a router get errors or partial answers, and such a master fails to create spaces, move replicas and make backups; another master takes over its background tasks only when it is stopped. Either it has another global.signkey or [tls] than the servers, or something blocks their rpc_port for its machine. `vearchctl node ping` on that machine, with its configuration file, shows which.',
   needs: ['metadata', 'routers', 'nodes'],
   isInHealth: true,
   restsOnAnswers: true,
