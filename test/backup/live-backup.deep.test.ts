@@ -6,6 +6,7 @@ import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest'
 import type {DirectoryStorage} from '../../src/entity/backup.js'
 import {ownerOf, slotBounds, slotOf} from '../../src/entity/slot.js'
 import {TestCluster} from '../harness/cluster.js'
+import {etcdClient} from '../harness/etcd-client.js'
 import {until} from '../harness/until.js'
 import {
   backupEnd,
@@ -162,6 +163,23 @@ describe('a process is killed in the middle', () => {
     await cluster.whenReady()
     expect(await restoreEnd(cluster, 'second')).toMatchObject(completed)
     expect(await digests(cluster, 'second')).toEqual(await digests(cluster, 'items'))
+  })
+
+  test('a server during a restore whose master has lost its claim, which is undone and not repeated', async () => {
+    const held = gate(/^GET .*\/blocks\//)
+    await beginRestore(cluster, 'unclaimed', s3.storage, {source_space_name: 'items'})
+    await held.reached
+    const etcd = etcdClient(cluster.masters[0]?.etcd ?? '')
+    const spaces = async () => Object.values(await etcd.getAll().prefix('/test/space/').strings()).join()
+    expect(await spaces()).toContain('"unclaimed"')
+    await etcd.delete().prefix('/test/lock//test/lock/backup/')
+    const [, victim] = cluster.servers
+    await victim?.process.end('SIGKILL')
+    held.release()
+    victim?.process.start()
+    await cluster.whenReady()
+    await until('the half space is gone', async () => !(await spaces()).includes('"unclaimed"'), 60_000)
+    etcd.close()
   })
 
   test('the master during a backup and a restore: both have failed, leave nothing, and can be repeated', async () => {
