@@ -215,10 +215,11 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     await texts(page, '.hits li').toHaveLength(2)
     await texts(page, '.facet label').toHaveLength(2)
 
-    await page.route('**/document/search', (route) => route.abort())
+    await page.route('**/document/{search,count}', (route) => route.abort())
     await page.evaluate(`location.hash = '#/data/db/again/search?q=two%20words&id=a'`)
-    await page.getByText('the router does not answer').waitFor()
-    await page.unroute('**/document/search')
+    await page.locator('.found').getByText('the router does not answer').waitFor()
+    await texts(page, '.facet label').toHaveLength(0)
+    await page.unroute('**/document/{search,count}')
     await searchAgain()
     // The document that the search begins at is no hit.
     await page.getByText('1 of the 1 that an exact search finds').waitFor()

@@ -28,8 +28,8 @@ export function Results({space, search: wanted, pictured, round, onFound}: Props
     failure,
     isLoading,
   } = useLoaded(JSON.stringify([wanted, pictured, round]), async (signal) => {
-    const answer = await find(space, wanted, signal, withVectors)
-    onFound(wanted)
+    // Also after a failure, or the facets would stay those of the search before.
+    const answer = await find(space, wanted, signal, withVectors).finally(() => signal.aborted || onFound(wanted))
     return {...answer, search: wanted, exactKey, ranks: await ranksOf(space, wanted, answer.documents, signal)}
   })
   // It follows the search, and is not repeated for another effort.
