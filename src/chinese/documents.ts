@@ -53,7 +53,8 @@ export const documentsChinese = {
     '例如：zcat FILE.gz | vearchctl documents import - --into DB/SPACE',
   'examples: utf-8, gbk, big5, shift_jis, windows-1252': '例如：utf-8, gbk, big5, shift_jis, windows-1252',
   'further refused rows are only counted; all are in {}': '其余被拒绝的行只计数；全部保存在 {0}',
-  'import it from the beginning with --force=unfinished': '用 --force=unfinished 从头导入',
+  'import it from the beginning with --force=unfinished, and without --resume and --create':
+    '用 --force=unfinished 从头导入，并去掉 --resume 和 --create',
   'it begins like a list in JSON, but is none': '开头像 JSON 列表，但不是列表',
   'it has half a character, which no encoding can store': '含有半个字符，任何编码都无法存储',
   'it has only one cell': '只有一个单元格',

@@ -24,6 +24,7 @@ export const textChinese = {
   'trying again: {}': '正在重试：{0}',
   'no key was sent; to send one to this address, set OPENAI_API_KEY and OPENAI_BASE_URL={}':
     '未发送密钥；要向此地址发送密钥，请设置 OPENAI_API_KEY 和 OPENAI_BASE_URL={0}',
+  'once the endpoint works, the import of a table goes on with --resume': '端点恢复后，可用 --resume 继续导入表格',
   'check OPENAI_API_KEY': '请检查 OPENAI_API_KEY',
   '{} did not answer with one vector for each text': '{0} 没有为每段文本返回一个向量',
   'loading {}, which is downloaded the first time': '正在加载 {0}，首次使用时需要下载',

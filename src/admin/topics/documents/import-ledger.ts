@@ -186,7 +186,10 @@ export async function startingState(
       const detail = isSameFile
         ? sentence`the interrupted import of ${path} had another sheet, other vectors or other options`
         : sentence`${path} has changed since its import was interrupted`
-      throw refused(detail, sentence`import it from the beginning with --force=unfinished`)
+      throw refused(
+        detail,
+        sentence`import it from the beginning with --force=unfinished, and without --resume and --create`,
+      )
     }
     if (!startsAgain) {
       const detail = sentence`an import of ${path} was interrupted after ${earlier.rows} rows`

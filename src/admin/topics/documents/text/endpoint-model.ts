@@ -84,26 +84,33 @@ export function endpointModel(model: string, address: string, options: ModelOpti
     }
   }
 
+  const errorOf = (answer: Answer): CodedError => {
+    if ([200, 429].includes(answer.status)) return new CodedError('SERVICE_UNAVAILABLE', reasonOf(answer))
+    if (![401, 403].includes(answer.status)) {
+      const hint = sentence`once the endpoint works, the import of a table goes on with --resume`
+      return new CodedError('USAGE', reasonOf(answer), isPatient ? {hint} : {})
+    }
+    const hint =
+      key === null
+        ? sentence`no key was sent; to send one to this address, set OPENAI_API_KEY and OPENAI_BASE_URL=${url}`
+        : sentence`check OPENAI_API_KEY`
+    return new CodedError('AUTHENTICATION_FAILED', reasonOf(answer), {hint})
+  }
+
   const embed: EmbeddingModel = async (texts) => {
     const middle = Math.ceil(texts.length / 2)
     const inHalves = async () => [...(await embed(texts.slice(0, middle))), ...(await embed(texts.slice(middle)))]
     const isLarge = texts.length > requestMax.texts || Buffer.byteLength(texts.join('')) > requestMax.bytes
     if (isLarge && texts.length > 1) return inHalves()
     const answer = await askAgain(texts)
-    const {status, body} = answer
-    const items = objectsAmong(objectOrNull(body)?.data)
-    if (status === 200 && items.length > 0) return resultsIn(items, texts.length, url)
-    const isRefusal = refusalStatuses.includes(status)
-    if (isRefusal && texts.length > 1) return inHalves()
+    const items = objectsAmong(objectOrNull(answer.body)?.data)
+    if (answer.status === 200 && items.length > 0) return resultsIn(items, texts.length, url)
+    if (!refusalStatuses.includes(answer.status)) throw errorOf(answer)
+    if (texts.length > 1) return inHalves()
     // An endpoint that refuses every text, as for an unknown model, says nothing about this one.
-    if (isRefusal && (await askAgain(['text'])).status === 200) return [{refusal: reasonOf(answer)}]
-    if (status !== 401 && status !== 403)
-      throw new CodedError([200, 429].includes(status) ? 'SERVICE_UNAVAILABLE' : 'USAGE', reasonOf(answer))
-    const hint =
-      key === null
-        ? sentence`no key was sent; to send one to this address, set OPENAI_API_KEY and OPENAI_BASE_URL=${url}`
-        : sentence`check OPENAI_API_KEY`
-    throw new CodedError('AUTHENTICATION_FAILED', reasonOf(answer), {hint})
+    const probe = await askAgain(['text'])
+    if (probe.status !== 200) throw errorOf(probe)
+    return [{refusal: reasonOf(answer)}]
   }
   return embed
 }
