@@ -333,5 +333,5 @@ test('an account that may only use documents can import', async () => {
     importing(path('own.jsonl'), '--into', `shop/${space}`, '--user', 'app', '--password-file', path('app.txt'))
   expect((await asApp('own')).code).toBe(0)
   expect(await documentsOf('own', ['b'])).toMatchObject([{v: [3, 4]}])
-  expect((await asApp('absent')).body.error?.code).toBe('NOT_FOUND')
+  expect((await asApp('absent')).body.error?.message).toMatch(/absent.*not_exist/)
 })

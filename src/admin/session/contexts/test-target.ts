@@ -73,7 +73,7 @@ async function masterParts(session: Session): Promise<TestedPart[]> {
   const account = await tested(session, 'account', user, async () => {
     const {data} = await (await session.masters()).get('/dbs').catch((thrown: unknown) => {
       // The password is checked before the privilege.
-      if (toCodedError(thrown).detail.includes("don't have privilege")) return {data: null}
+      if (toCodedError(thrown).detail.includes("don't have privilege")) return {data: {}}
       throw thrown
     })
     if (Array.isArray(data)) return `logged in, ${data.length} dbs visible`

@@ -51,25 +51,23 @@ export interface DocumentSchema extends SpaceName {
 }
 
 /** Errors: NOT_FOUND; those of the router. */
-export async function documentSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema> {
-  try {
-    return await describedSchema(calls, {db, space}).catch(async (thrown: unknown) => {
-      // An account that may only use documents has the router's copy.
-      if (!(thrown instanceof CodedError && thrown.errorName === 'AUTHENTICATION_FAILED')) throw thrown
-      return (await cachedSchema(calls, {db, space})) ?? Promise.reject(thrown)
-    })
-  } catch (thrown) {
+export function documentSchema(calls: MasterCalls, name: SpaceName): Promise<DocumentSchema> {
+  return describedSchema(calls, name).catch(async (thrown: unknown) => {
+    // An account that may only use documents has the router's copy.
+    if (!(thrown instanceof CodedError && thrown.errorName === 'AUTHENTICATION_FAILED')) throw thrown
+    return (await cachedSchema(calls, name)) ?? Promise.reject(thrown)
+  })
+}
+
+async function describedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema> {
+  const {data} = await calls.get(spacePath(db, space)).catch((thrown: unknown) => {
     const isMissing = thrown instanceof CodedError && /_NOT_EXIST$/.test(thrown.errorName)
     if (!isMissing) throw thrown
     throw new CodedError('NOT_FOUND', sentence`space ${`${db}/${space}`} does not exist`, {
       cause: thrown,
       hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
     })
-  }
-}
-
-async function describedSchema(calls: MasterCalls, {db, space}: SpaceName): Promise<DocumentSchema> {
-  const {data} = await calls.get(spacePath(db, space))
+  })
   const answer = isObject(data) ? data : {}
   const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions, partition_rule: rule} = answer
   const {fields = [], indexes = []} = isObject(schema) ? schema : {}
