@@ -392,3 +392,13 @@ test.each([
 ])('the only router does not reach %s', (_, node, late, word) => {
   expect(healthOf(fixture((cluster) => cluster.cutOffRouter(node, {late}))).word).toBe(word)
 })
+
+test('an index that only one partition has dropped degrades the cluster, and the advice completes the drop', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.editSpace({indexes: [{name: 'gamma', type: 'FLAT', field_name: 'v'}]})
+    cluster.changeInfo(1, 1, {index_build_state: {}})
+  })
+  expect(healthOf(snapshot)).toMatchObject({word: 'DEGRADED', reasons: [{id: 'health.indexLost'}]})
+  const {findings} = diagnose(snapshot, {codes: ['VC124']})
+  expect(findings).toMatchObject([{next: expect.stringMatching(/^vearchctl space index drop \S+ gamma$/)}])
+})

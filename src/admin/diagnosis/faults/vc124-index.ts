@@ -1,16 +1,20 @@
 import type {PartitionInfo} from '../../../entity/report.js'
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
-import {areRecordsOld} from '../../snapshot/cluster-snapshot.js'
+import {areRecordsOld, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {running} from '../../snapshot/replica-facts.js'
-import {doctorCheck, evidence, ofPartition} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofPartition} from '../finding.js'
 
 const say = texts({
   VC124: 'node {node}: index build failed for {indexes}',
   'VC124.dropped':
     'node {node} lacks the index {index}: a change is under way, or a drop was left half done and has to be repeated',
+  'health.indexLost': 'partitions lack an index of their space: vearchctl doctor VC124',
   'VC124.unbuilt': 'node {node}: {docs} documents without an index; every search scans all of them',
 })
+
+const lost = degradation(say('health.indexLost'))
 
 /** Vearch's training threshold. With fewer documents, an index is rightly not built yet. */
 const documentsMin = 10_000
@@ -23,6 +27,7 @@ export const vc124 = doctorCheck({
   explanation:
     'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.',
   needs: ['nodes'],
+  isInHealth: true,
   restsOnAnswers: true,
   *check(snapshot) {
     for (const observed of snapshot.partitions.values()) {
@@ -36,9 +41,15 @@ export const vc124 = doctorCheck({
         }
         const isComparable = node === leaderOf(observed) && !isOfVearch && !areRecordsOld(snapshot)
         const index = isComparable ? droppedIndex(observed, info) : undefined
-        if (index !== undefined) {
-          const message = say('VC124.dropped', {node, index})
-          yield {...about, message, evidence: [evidence(source, {missing: index})]}
+        if (index !== undefined && observed.listing !== null) {
+          const space = spaceName(snapshot, observed.listing.space.value)
+          yield {
+            subject: about.subject,
+            message: say('VC124.dropped', {node, index}),
+            evidence: [evidence(source, {missing: index})],
+            next: shellCommand`vearchctl space index drop ${space} ${index}`,
+            health: lost,
+          }
           continue
         }
         if (info.index_status !== 0 || info.doc_num < documentsMin) continue
