@@ -161,6 +161,7 @@ export class Backups {
     const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
     const asked = {storage, source, mark: schemaKey(name), isFull, ...rate}
     const blocks = blocksIn(openObjectStore(storage, {...this.env, signal: call.signal}), name)
+    let uneven: string[] = []
     for (let round = 1; round <= roundsMax; round++) {
       const space = await this.#current(begun, call)
       const hasOtherPartitions = async () => slotsIn(await this.#current(begun, call)) !== slotsIn(space)
@@ -194,6 +195,8 @@ export class Backups {
         schemas.set(stringifyJson([found.fields, found.indexes, found.field_changes]), found)
       }
       const [schema] = schemas.values()
+      const names = [...schemas.values()].map(({indexes = []}) => indexes.map((index) => index.name ?? ''))
+      uneven = [...new Set(names.flat())].filter((index) => !names.every((own) => own.includes(index)))
       const hasMissedFields = [...schemas.values()].some((one) => fieldsVersionOf(one) < fieldsVersionOf(space))
       if (hasMissedFields) await tellPartitions(this.dependencies, space, call)
       if (schema === undefined || schemas.size > 1 || hasMissedFields) continue
@@ -203,7 +206,11 @@ export class Backups {
       const stored = {...space, name: begun.name, fields, space_properties, indexes}
       return {space: hasChanges ? {...stored, field_changes} : stored, partitions}
     }
-    throw paramError('the indexes or the partitions of the space kept changing during the backup', {retryable: true})
+    const reason =
+      uneven.length > 0
+        ? `only some partitions have the index [${uneven}]; if adding or dropping it was interrupted, repeat that first`
+        : 'the indexes or the partitions of the space kept changing during the backup'
+    throw paramError(reason, {retryable: true})
   }
 
   /** Reads by id, because another space may have the name by now. */
