@@ -143,6 +143,8 @@ export const documentsChinese = {
   '{} is not in the format npy': '{0} 不是 npy 格式',
   '{} is not in the format {}: vector {} has the length {}': '{0} 不是 {1} 格式：第 {2} 个向量的长度是 {3}',
   '{} is {}': '{0} 是{1}',
+  'the export cannot go on, and its unfinished file is removed: begin again without --resume':
+    '导出无法继续，未完成的文件已删除：请去掉 --resume 重新开始',
   '{} rows are done; to continue, run the same command with --resume':
     '已完成 {0} 行；要继续，请加上 --resume 重新运行同一命令',
   '--map: none of the first {} rows of {} has a value at {}': '--map：{1} 的前 {0} 行在 {2} 都没有值',

@@ -16,7 +16,8 @@ export const undeleteChinese = {
   'another name for the space': '为空间另取的名称',
   'skip the grace period: the documents cannot be recovered': '跳过宽限期：文档无法恢复',
   'list the spaces and ranges that can be undeleted': '列出可以恢复的空间和范围',
-  '{} is not among the deleted; its grace period may have ended': '已删除的对象中没有 {0}；其宽限期可能已结束',
+  '{} is not among the deleted; it may be back already, or its grace period may have ended':
+    '已删除的对象中没有 {0}；它可能已经恢复，或其宽限期已结束',
   'it deletes the documents of a space or a range at once': '它会立即删除空间或范围的文档',
   'alias {} stands for another space now, and stays so': '别名 {0} 现在指向另一个空间，保持不变',
   'restore a backup of the space': '从该空间的备份恢复',

@@ -119,7 +119,9 @@ export async function exportFile(
     const error = toCodedError(thrown)
     if (finalErrors.includes(error.errorName)) {
       await Promise.all([file.discard(), vectors?.file.discard(), env.disk.remove(statePath)])
-      throw thrown
+      if (!error.detail.includes('begin without a cursor')) throw thrown
+      const hint = sentence`the export cannot go on, and its unfinished file is removed: begin again without --resume`
+      throw new CodedError(error.errorName, error.detail.replace(/: begin without a cursor/, ''), {cause: thrown, hint})
     }
     if (error.hint !== undefined && !passingErrors.includes(error.errorName)) throw thrown
     throw new CodedError(error.errorName, error.said.detail, {

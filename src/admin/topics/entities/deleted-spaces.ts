@@ -52,7 +52,7 @@ export async function endGrace(
   const row = rows.findLast((one) => one.name === space && one.range === (range ?? null) && one.id === (id ?? one.id))
   const what = range === undefined ? text : `${text} --range ${range}`
   if (row === undefined) {
-    const detail = sentence`${what} is not among the deleted; its grace period may have ended`
+    const detail = sentence`${what} is not among the deleted; it may be back already, or its grace period may have ended`
     throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl space list --deleted'})
   }
   const query = new URLSearchParams({id: `${row.id}`, ...(range && {range}), ...(as !== undefined && {name: as})})
