@@ -116,4 +116,7 @@ test('an upgrade takes an old server that no longer follows first, unless it is 
   expect(move(null)).toMatchObject({do: 'wait'})
   cluster.changeInfo(2, 2, {not_following: [nodeId(1)]})
   expect(move('2')).toMatchObject({do: 'wait'})
+  // Node 2 is old too, so it can send a checkpoint.
+  cluster.changeInfo(2, 2, {not_following: [nodeId(3)]})
+  expect(move('2')).toMatchObject({do: 'wait'})
 })

@@ -19,7 +19,7 @@ import {type Message, texts} from '../../messages/message.js'
 import {type Objection, overrule, proposal} from '../../session/changes/proposal.js'
 import {restartIn} from '../../session/records/metadata-reader.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {intendedReplicas} from '../../snapshot/observed-partition.js'
+import {intendedReplicas, leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {awaitsLeader} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {notFollowing} from '../../snapshot/states/symptoms.js'
@@ -68,7 +68,8 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   const {word, reasons} = healthOf(snapshot)
   const open = dueSteps(record, all)
   const mayGoOn = version !== null && word === 'DEGRADED' && reasons.every(({id}) => id === 'health.partitions')
-  const stranded = mayGoOn ? open.find(({process}) => isStranded(process, snapshot)) : undefined
+  const oldNodes = open.flatMap(({process}) => process.nodes)
+  const stranded = mayGoOn ? open.find(({process}) => isStranded(process, oldNodes, snapshot)) : undefined
   if (word !== 'OK' && stranded === undefined) return wait(waitingForHealth, ...reasons.slice(0, 1))
   if ([...snapshot.partitions.values()].some(awaitsLeader)) return wait(waitingForHealth)
   const due = stranded ?? open[0]
@@ -87,11 +88,12 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
  * An old server that has fallen behind cannot read the checkpoints of a new leader, so health waits for its upgrade. Stopping it
  * takes nothing from a partition that it does not follow; all its other partitions must be healthy.
  */
-function isStranded({nodes}: ClusterProcess, snapshot: ClusterSnapshot): boolean {
+function isStranded({nodes}: ClusterProcess, oldNodes: readonly NodeId[], snapshot: ClusterSnapshot): boolean {
   const isHere = (node: NodeId) => nodes.includes(node)
   const own = [...snapshot.partitions.values()].filter((one) => intendedReplicas(one).some(isHere))
   const unwell = own.filter((one) => partitionHealth(one, snapshot).state !== 'ok')
-  return unwell.length > 0 && unwell.every((one) => notFollowing(one).some(isHere))
+  const hasNewLeader = (one: ObservedPartition) => !oldNodes.some((node) => node === leaderOf(one))
+  return unwell.length > 0 && unwell.every((one) => hasNewLeader(one) && notFollowing(one).some(isHere))
 }
 
 /** Makes the move that is due, as a master does. */
