@@ -1,25 +1,28 @@
 import type {Clock} from '../../../env/clock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
-import {isPassing} from '../../../errors/passing-errors.js'
+import {isPassing, killedByOperator} from '../../../errors/passing-errors.js'
 
 const retryMs = 1_000
-const retriesMax = 60
+/** From the first failure. Upserts wait as long. */
+const patienceMs = 60_000
 
-/** Repeats a read while the cluster may recover, for a minute or more. `onWait` gets the reason of every tenth failure. */
+/** Repeats a read while the cluster may recover. `onWait` gets the reason of every tenth failure. */
 export async function patiently<T>(
   {env: {clock}, signal}: {readonly env: {readonly clock: Clock}; readonly signal: AbortSignal},
   onWait: (reason: string) => void,
   request: () => Promise<T>,
 ): Promise<T> {
+  let failedAtMs: number | undefined
   for (let retries = 0; ; retries++) {
     try {
       return await request()
     } catch (thrown) {
+      failedAtMs ??= clock.nowMs()
+      if (!(thrown instanceof CodedError) || thrown.detail.includes(killedByOperator)) throw thrown
       const mayPass =
-        thrown instanceof CodedError &&
-        (isPassing(thrown) || thrown.exitCode === exitCode.unreachable || thrown.errorName === 'INTERNAL_ERROR')
-      if (!mayPass || retries === retriesMax || signal.aborted) throw thrown
+        isPassing(thrown) || thrown.exitCode === exitCode.unreachable || thrown.errorName === 'INTERNAL_ERROR'
+      if (!mayPass || clock.nowMs() - failedAtMs >= patienceMs || signal.aborted) throw thrown
       if (retries % 10 === 0) onWait(thrown.detail)
       await clock.sleep(retryMs, signal)
     }
