@@ -157,7 +157,7 @@ test.each<[string, (snapshot: ClusterSnapshot) => unknown, number?]>([
   ),
   // The health rests on several checks.
   ['health', healthOf, 12],
-  ['status', statusCard, 12],
+  ['status', statusCard, 13],
   ['partitions list', (snapshot) => chosenPartitions(snapshot, {})],
   ['partitions disk', (snapshot) => diskLines(snapshot)],
   ['node list', nodeLines],
