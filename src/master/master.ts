@@ -176,7 +176,7 @@ export class Master {
       new LeaderElectedTask(dependencies, this.#session, partitionChangesTask, self.name),
       new PartitionChangeSteps(dependencies, removal),
     )
-    this.indexes = new Indexes(dependencies, this.background)
+    this.indexes = new Indexes(dependencies, this.#session)
     this.fields = new SpaceFields(dependencies)
     this.servers = new Servers(dependencies)
     this.requests = new ServedRequests(dependencies, options.askRouter ?? askRouter(nodeRequest(null)))
@@ -250,6 +250,7 @@ export class Master {
     }
     this.reconciler.start()
     this.deletions.rounds.start()
+    this.indexes.rounds.start()
     this.#runner.start()
     this.#partitionRunner.start()
     this.balancer.start()
@@ -309,7 +310,7 @@ export class Master {
     await Promise.all([this.#runner.stop(), this.#partitionRunner.stop(), this.balancer.stop()])
     await this.#restarts?.stop()
     await this.backupScheduler.stop()
-    await this.deletions.rounds.stop()
+    await Promise.all([this.deletions.rounds.stop(), this.indexes.rounds.stop()])
     await this.reconciler.stop()
     await this.background.stop(stopGraceMs)
     await Promise.all([this.#session.stop(), this.#taskSession.stop()])

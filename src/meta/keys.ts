@@ -33,7 +33,7 @@ export type ParsedKey =
   | {readonly kind: 'duty'; readonly name: string}
   | {readonly kind: 'backupTask'; readonly task: BackupTaskKind; readonly db: string; readonly space: string}
   | {readonly kind: 'restart' | 'lastTransfer'}
-  | {readonly kind: 'runningPlan'; readonly id: string}
+  | {readonly kind: 'runningPlan' | 'indexChange'; readonly id: string}
   | {readonly kind: 'backupSchedule' | 'scheduledBackups'; readonly db: string; readonly space: string}
   | {readonly kind: 'unknown'}
 
@@ -118,6 +118,9 @@ export class Keys extends ClusterRoot {
   notice = (name: string): string => `${this.root}/vearchctl/notices/${name}`
   /** A plan that a command is applying. Vearch does not have this key. */
   runningPlan = (id: string): string => `${this.root}/vearchctl/plans/${id}`
+  /** A change of indexes that is under way, or is still to be reverted. Vearch does not have this key. */
+  indexChange = (id: string): string => `${this.indexChangePrefix}${id}`
+  readonly indexChangePrefix = `${this.root}/vearchctl/indexes/`
   /** A schedule of backups, and what has become of it for a space. Vearch does not have these keys. */
   backupSchedule = (db: string, space: string): string => `${this.backupsPrefix}schedules/${db}/${space}`
   scheduledBackups = (db: string, space: string): string => `${this.scheduledBackupsPrefix}${db}/${space}`
@@ -197,6 +200,7 @@ export class Keys extends ClusterRoot {
         if (first === 'mutes') return {kind: 'mute', name: second}
         if (first === 'notices') return {kind: 'notice', name: second}
         if (first === 'plans') return {kind: 'runningPlan', id: second}
+        if (first === 'indexes') return {kind: 'indexChange', id: second}
         if (first === 'routers') return {kind: 'startedRouter', address: second}
         if (innerId === null) return {kind: 'unknown'}
         if (first === 'servers') return {kind: 'startedServer', id: nodeId(innerId)}

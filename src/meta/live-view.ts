@@ -210,6 +210,7 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
       case 'backupTask':
       case 'restart':
       case 'runningPlan':
+      case 'indexChange':
       case 'lastTransfer':
       case 'notice':
       case 'backupSchedule':

@@ -7,6 +7,7 @@ import type {DeletionRecord} from '../../src/entity/deletion.js'
 import type {Space} from '../../src/entity/space.js'
 import {paramError} from '../../src/errors/coded-error.js'
 import {decodeRecord} from '../../src/meta/repository.js'
+import type {LeaseId} from '../../src/meta/store.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {test} from '../harness/with-etcd.js'
@@ -86,8 +87,8 @@ test('simultaneous changes of one alias, role or db are all kept', async () => {
 })
 
 /** Creates a space. Its partitions keep the names of the indexes that they were sent last, and refuse one named `refused`. */
-async function spaceWithIndexes() {
-  await start()
+async function spaceWithIndexes(...options: Parameters<typeof start>) {
+  await start(...options)
   const {data} = await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))
   const namesIn = ({indexes = []}: Pick<Space, 'indexes'>) => indexes.map(({name}) => name)
   const sent = new Map<number, string[]>()
@@ -127,11 +128,14 @@ test.each<[string, [name: string, type: string], number[], string[]]>([
   },
 )
 
-test('an index change is undone on the servers if its space is deleted just before', async () => {
-  const {key, add, sent} = await spaceWithIndexes()
+test('an index change whose space is deleted just before is undone when the space is undeleted', async () => {
+  const {key, add, sent} = await spaceWithIndexes({graceSeconds: 600})
   before(key, async () => expect((await harness.call('DELETE', '/dbs/d/spaces/s')).code).toBe(0))
   expect((await add('late', 'SCALAR')).msg).toContain('space_not_exist')
-  expect([...sent.values()].map((names) => names.includes('late'))).toEqual([false, false])
+  expect(await harness.keysUnder(harness.keys.indexChangePrefix)).toEqual([])
+  // The fake servers never report the partitions as open again, so this times out.
+  await harness.call('POST', '/dbs/d/spaces/s/undelete?timeout=1000')
+  await until('no partition has it', () => [...sent.values()].every((names) => !names.includes('late')))
 })
 
 test('an index change is undone on the servers if its request times out', async () => {
@@ -141,6 +145,27 @@ test('an index change is undone on the servers if its request times out', async 
   const answer = harness.call('POST', '/dbs/d/spaces/s/indexes?timeout=1000', body)
   expect((await answer).status).toBe(504)
   await until('it is undone', async () => (await added()).flat().length === 0)
+})
+
+test('an index change is undone by another master if its own dies, and not before', async () => {
+  const {key, added} = await spaceWithIndexes()
+  const dying = await harness.addMaster()
+  const transact = dying.store.transact.bind(dying.store)
+  dying.store.transact = (transaction, options) =>
+    transaction.compare?.some((one) => one.key === key) ? new Promise(() => {}) : transact(transaction, options)
+  const indexes = [{name: 'late', type: 'SCALAR', field_name: 'k'}]
+  dying.call('POST', '/dbs/d/spaces/s/indexes?timeout=60000', {indexes}).catch(() => {})
+  const halfDone = [[], ['late'], ['late']]
+  await until('the partitions have it', async () => (await added()).flat().length === 2)
+  const {store} = harness.master
+  const [leaseTimeToLive, asked] = [store.leaseTimeToLive.bind(store), new Set<LeaseId>()]
+  store.leaseTimeToLive = (lease, options) => leaseTimeToLive(lease, options).finally(() => asked.add(lease))
+  await until('the other master has looked at it', () => asked.size > 0)
+  expect(await added()).toEqual(halfDone)
+  await dying.die()
+  for (const lease of asked) await store.revokeLease(lease)
+  await until('no intent is left', async () => (await harness.keysUnder(harness.keys.indexChangePrefix)).length === 0)
+  expect(await added()).toEqual([[], [], []])
 })
 
 test('settings that are made just before a space is deleted are kept with it', async () => {

@@ -135,6 +135,7 @@ describe('for any names and ids,', () => {
     fc.constantFrom({kind: 'restart'} as const, {kind: 'lastTransfer'} as const),
     word.map((name) => ({kind: 'notice', name}) as const),
     word.map((id) => ({kind: 'runningPlan', id}) as const),
+    word.map((id) => ({kind: 'indexChange', id}) as const),
     word.map((memberId) => ({kind: 'member', memberId}) as const),
     id.map((space) => ({kind: 'deletion', id: spaceId(space), version: 2}) as const),
     id.map((space) => ({kind: 'removal', id: spaceId(space)}) as const),
@@ -211,7 +212,8 @@ function built(of: Keys, what: Built): string {
     case 'lastTransfer':
       return of[what.kind]
     case 'runningPlan':
-      return of.runningPlan(what.id)
+    case 'indexChange':
+      return of[what.kind](what.id)
     case 'dbId':
     case 'notice':
     case 'user':

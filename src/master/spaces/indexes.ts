@@ -1,24 +1,26 @@
 /**
  * Scalar and vector indexes of an existing space.
  *
- * A change is applied to every partition first. Then the space's record is written, by compare-and-swap; on a conflict, both
- * are repeated. A failed change is reverted in the same way: the partitions get the current record, which is then rewritten
- * unchanged. That write makes a concurrent change retry, because the revert may have overwritten its indexes.
+ * A change stores its intent and is applied to every partition. Then one compare-and-swap writes the space's record and
+ * deletes the intent; on a conflict, all of this is repeated. An intent that stays behind is reverted, by any master if its
+ * own has died: the partitions get the current record, which is then rewritten unchanged. That write makes a concurrent
+ * change retry, because the revert may have overwritten its indexes.
  */
 
 import {type FieldSpec, type IndexSpec, isNormalised} from '../../entity/field.js'
-import type {NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
+import type {DbId, NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import {indexesFault, isCosine, mergedIndexes, withoutIndex} from '../../entity/index-rules.js'
 import type {Partition} from '../../entity/partition.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {isSameSpace, type Space} from '../../entity/space.js'
 import {spaceProperties} from '../../entity/space-request.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {amend, replacing} from '../amend.js'
+import {putRecord, unchanged} from '../../meta/repository.js'
+import type {LeaseId} from '../../meta/store.js'
+import {amend} from '../amend.js'
 import {type Call, type Dependencies, findSpace, ownCall} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
 import {
-  type CallOutcome,
   callLeader,
   callServer,
   everyReplica,
@@ -27,8 +29,8 @@ import {
   requireValues,
 } from '../servers/partition-servers.js'
 import {requireServersFor, serversOf} from '../servers/server-abilities.js'
-import type {Background} from '../tasks/background.js'
-import {persistently} from '../tasks/persistently.js'
+import type {MasterSession} from '../session.js'
+import {RepeatedRounds} from '../tasks/repeated-rounds.js'
 
 export interface IndexList {
   readonly db_name: string
@@ -57,8 +59,18 @@ interface Change {
   readonly remove: readonly IndexSpec[]
 }
 
+/** The intent of a change. */
+interface IndexChange extends Omit<Change, 'after'> {
+  readonly db_id: DbId
+  readonly space_id: SpaceId
+  /** That of the master which makes the change. */
+  readonly lease: LeaseId
+  /** Those that may have the change. */
+  readonly partitions: readonly PartitionId[]
+}
+
 const revertTimeoutMs = 10_000
-const repeatTimeoutMs = 600_000
+const revertPeriodMs = 3_000
 
 const binaryIsFixed =
   'an index BINARYIVF can not be added or removed, because it decides whether its field holds bits or floats; create another space'
@@ -67,13 +79,23 @@ const cosineIsFixed =
   'Cosine needs normalised vectors, and this field has others; add a field with Cosine, and write its vectors'
 
 export class Indexes {
-  /** The partitions that the last revert of each space has not reached. */
-  readonly #unreverted = new Map<SpaceId, Set<PartitionId>>()
+  readonly rounds: RepeatedRounds<void>
+  /** The keys of the intents that requests to this master still work on. */
+  readonly #running = new Set<string>()
+  #changes = 0
 
   constructor(
     private readonly dependencies: Dependencies,
-    private readonly background: Background,
-  ) {}
+    private readonly session: MasterSession,
+  ) {
+    this.rounds = new RepeatedRounds({
+      dependencies,
+      notice: () => false,
+      round: (call) => this.#revertAbandoned(call),
+      onFailure: (error) => dependencies.log.warn('master.indexes.not-reverted', {error}),
+      pause: () => ({ms: revertPeriodMs, canEndEarly: false}),
+    })
+  }
 
   async list(dbName: string, spaceName: string, detail: boolean, call: Call): Promise<IndexList> {
     const {value: space} = await findSpace(this.dependencies, dbName, spaceName, call)
@@ -109,60 +131,78 @@ export class Indexes {
   }
 
   async #change(dbName: string, spaceName: string, call: Call, decide: (space: Space) => Change): Promise<Space> {
-    let sent: {readonly before: Space; readonly change: Change} | undefined
+    const {store, keys} = this.dependencies.repository
+    const lease = this.session.leaseId
+    const key = keys.indexChange(`${lease}-${++this.#changes}`)
+    let sent: Space | undefined
     const attempt = async () => {
       const stored = await findSpace(this.dependencies, dbName, spaceName, call)
       requireSettled(stored.value)
       const change = decide(stored.value)
-      if ([...change.add, ...change.remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
-      await requireServersFor(this.dependencies, serversOf(stored.value), {...stored.value, indexes: change.add}, call)
-      if (sent !== undefined && !isSameSpace(sent.before, stored.value))
+      const {after, add, remove} = change
+      if ([...add, ...remove].some(({type}) => type === 'BINARYIVF')) throw paramError(binaryIsFixed)
+      await requireServersFor(this.dependencies, serversOf(stored.value), {...stored.value, indexes: add}, call)
+      if (sent !== undefined && !isSameSpace(sent, after))
         throw new CodedError('META_REFUSED', `space:[${spaceName}] was replaced by another one`, {retryable: true})
-      sent = {before: stored.value, change}
-      requireValues(await this.#applyTo(change.after.partitions, change, call))
-      return replacing(stored, change.after)
+      sent = after
+      const {db_id, id: space_id, partitions} = after
+      const intent: IndexChange = {db_id, space_id, lease, add, remove, partitions: partitions.map(({id}) => id)}
+      await store.transact({then: [putRecord(key, intent)]}, call)
+      requireValues(await this.#applyTo(partitions, change, call))
+      const then = [putRecord(stored.key, after), {type: 'delete', key} as const]
+      return {transaction: {compare: [unchanged(stored)], then}, result: after}
     }
-    return amend(this.dependencies.repository.store, call, attempt).catch(async (thrown: unknown) => {
-      if (sent !== undefined) await this.#revertOrRepeat(sent.before, sent.change)
+    this.#running.add(key)
+    try {
+      return await amend(store, call, attempt)
+    } catch (thrown) {
+      // The request may have timed out, so its signal is not used. What fails here is left to the rounds.
+      if (sent !== undefined) await this.#revert(key, new AbortController().signal).catch(() => {})
       throw thrown
+    } finally {
+      this.#running.delete(key)
+    }
+  }
+
+  /** Reverts the changes that this master has given up, and those of masters whose lease has ended. */
+  async #revertAbandoned({signal}: Call): Promise<void> {
+    const {view, repository} = this.dependencies
+    const keys = [...view.records.keys()].filter((key) => key.startsWith(repository.keys.indexChangePrefix))
+    const outcomes = await onEach(keys, async (key) => {
+      const {lease} = (view.records.get(key) ?? {}) as Partial<IndexChange>
+      if (lease === undefined || this.#running.has(key)) return
+      if (lease === this.session.leaseId || (await repository.store.leaseTimeToLive(lease, {signal})) === null)
+        await this.#revert(key, signal)
     })
+    requireValues(outcomes)
   }
 
-  /** The first attempt precedes the answer. It is repeated in the background for the partitions that it has not reached. */
-  async #revertOrRepeat(before: Space, change: Change): Promise<void> {
-    const left = new Set(before.partitions.map(({id}) => id))
-    // Every revert sends the whole record, so this one makes an earlier one needless.
-    this.#unreverted.get(before.id)?.clear()
-    this.#unreverted.set(before.id, left)
-    const revert = (signal: AbortSignal) => this.#revert(before, change, left, signal)
-    const what = `the indexes of space ${before.name}`
-    await revert(new AbortController().signal).catch(() =>
-      this.background.run(what, repeatTimeoutMs, (call) =>
-        persistently(this.dependencies, {what, waits: () => {}}, call, () => revert(call.signal)),
-      ),
-    )
-  }
-
-  /** Removes the partitions that it reaches from `left`. Has its own timeout, because the request may have timed out already. */
-  async #revert(before: Space, {add, remove}: Change, left: Set<PartitionId>, signal: AbortSignal): Promise<void> {
+  /** Partitions that it does not reach stay in the intent. Those of a deleted space get its record if it is undeleted. */
+  async #revert(key: string, signal: AbortSignal): Promise<void> {
     const {repository, clock} = this.dependencies
     const call = ownCall(clock, signal, revertTimeoutMs)
-    let outcomes: readonly (CallOutcome<unknown> & {readonly item: Partition})[] = []
-    const isDeleted = await amend(repository.store, call, async () => {
-      const stored = await repository.space(before.db_id, before.id, call)
-      // A space that was deleted meanwhile may be undeleted.
-      const after = stored?.value ?? before
+    const intent = (await repository.record<IndexChange>(key, call))?.value
+    if (intent === undefined) return
+    const done = {type: 'delete', key} as const
+    const outcomes = await amend(repository.store, call, async () => {
+      const stored = await repository.space(intent.db_id, intent.space_id, call)
+      if (stored === null) return {transaction: {then: [done]}, result: []}
+      const after = stored.value
       const listed = ({name}: IndexSpec) => after.indexes?.find((index) => index.name === name)
-      const inverse = {
-        add: remove.flatMap((index) => listed(index) ?? []),
-        remove: add.filter((index) => !listed(index)),
+      const add = intent.remove.flatMap((index) => listed(index) ?? [])
+      const due = after.partitions.filter(({id}) => intent.partitions.includes(id))
+      const result = await this.#applyTo(due, {after, add, remove: intent.add.filter((one) => !listed(one))}, call)
+      const left = result.flatMap(({ok, item}) => (ok ? [] : item.id))
+      const then = [
+        putRecord(stored.key, after),
+        left.length > 0 ? putRecord(key, {...intent, partitions: left}) : done,
+      ]
+      return {
+        transaction: left.length > 0 && left.length === due.length ? null : {compare: [unchanged(stored)], then},
+        result,
       }
-      const due = after.partitions.filter(({id}) => left.has(id))
-      outcomes = await this.#applyTo(due, {after, ...inverse}, call)
-      return {transaction: stored && replacing(stored, after).transaction, result: stored === null}
     })
-    for (const {ok, item} of outcomes) if (ok) left.delete(item.id)
-    if (!isDeleted) requireValues(outcomes)
+    requireValues(outcomes)
   }
 
   #applyTo(partitions: readonly Partition[], {after, add, remove}: Change, call: Call) {

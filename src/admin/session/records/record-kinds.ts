@@ -45,6 +45,7 @@ const say = texts({
   'why.key.cordon': 'node {node} is cordoned: it gets no new replicas',
   'why.key.restart': 'the order and the progress of a rolling restart',
   'why.key.runningPlan': 'plan {id} is being applied; written under a lease of its command',
+  'why.key.indexChange': 'a change of indexes that is under way, or that the masters are taking back',
   'why.key.lastTransfer': 'when an operator last transferred a leader; masters do not balance for a day after that',
   'why.key.notice': 'what a master has done or cannot do, for doctor and the metrics',
   'why.key.mute': 'a muted finding of the doctor',
@@ -272,6 +273,7 @@ const recordKinds = {
     hasRemarks: true,
     isOwn: true,
   },
+  indexChange: {name: 'index-changes', purpose: () => say('why.key.indexChange'), livesByLease: true, isOwn: true},
   lastTransfer: {name: 'transfers', purpose: () => say('why.key.lastTransfer'), isOwn: true},
   notice: {name: 'notices', purpose: () => say('why.key.notice'), hasRemarks: true, isOwn: true},
   backupSchedule: {
