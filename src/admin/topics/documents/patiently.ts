@@ -1,11 +1,11 @@
 import type {Clock} from '../../../env/clock.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
-import {isPassing, killedByOperator} from '../../../errors/passing-errors.js'
+import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
 
 const retryMs = 1_000
-/** From the first failure. Upserts wait as long. */
-const patienceMs = 60_000
+/** How long a read or an import waits for a cluster that fails. */
+export const patienceMs = 60_000
 
 /** Repeats a read while the cluster may recover. `onWait` gets the reason of every tenth failure. */
 export async function patiently<T>(
@@ -20,8 +20,8 @@ export async function patiently<T>(
     } catch (thrown) {
       failedAtMs ??= clock.nowMs()
       if (!(thrown instanceof CodedError) || thrown.detail.includes(killedByOperator)) throw thrown
-      const mayPass =
-        isPassing(thrown) || thrown.exitCode === exitCode.unreachable || thrown.errorName === 'INTERNAL_ERROR'
+      const {errorName: name} = thrown
+      const mayPass = passingErrors.has(name) || name === 'INTERNAL_ERROR' || thrown.exitCode === exitCode.unreachable
       if (!mayPass || clock.nowMs() - failedAtMs >= patienceMs || signal.aborted) throw thrown
       if (retries % 10 === 0) onWait(thrown.detail)
       await clock.sleep(retryMs, signal)

@@ -17,6 +17,7 @@ import {envelopeIn, type MasterCallsOptions, probeEveryMs, refusedAccount} from 
 import type {Session} from '../../session/session.js'
 import type {SpaceName} from '../entities/space-row.js'
 import type {BuiltDocument} from './document-builder.js'
+import {patienceMs} from './patiently.js'
 import type {UpsertWindow} from './upsert-window.js'
 
 export type SentDocument = Pick<BuiltDocument, 'id' | 'json'>
@@ -37,8 +38,6 @@ export interface UpsertCallsOptions
   onWait(reason: string): void
 }
 
-/** How long the cluster may take no document before the import ends. */
-const stallMsMax = 60_000
 const backoffMs = {first: 250, max: 5_000}
 const answerTimeoutMs = 60_000
 /** A router that has hung gets no batch for this long, if there are others. */
@@ -106,10 +105,10 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     const {clock, signal, window, onWait} = this.options
     if (reason.includes(killedByOperator)) throw new CodedError('CANCELED', reason.replace(/^canceled:/, ''))
     window.slowDown()
-    if (clock.nowMs() - this.#takenAtMs > stallMsMax) {
+    if (clock.nowMs() - this.#takenAtMs > patienceMs) {
       throw new CodedError(
         'SERVICE_UNAVAILABLE',
-        sentence`the cluster has taken no documents for ${stallMsMax / 1_000} s: ${reason}`,
+        sentence`the cluster has taken no documents for ${patienceMs / 1_000} s: ${reason}`,
       )
     }
     onWait(reason)
