@@ -37,7 +37,7 @@ const foreignAttemptsMax = 3
 const pauses = {firstMs: 200, mostMs: 5_000}
 /** The time until the first byte of an answer, and between two parts of it. */
 const silenceMaxMs = 60_000
-/** A bucket that has not answered yet is given up, and named, before the timeout of a command's request to a master. */
+/** A bucket that has never answered is given up sooner, so that its error comes before the timeout of a command. */
 const firstContact = {silenceMaxMs: 25_000, attemptsMax: 2}
 const silenceCodes = ['UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT']
 /** Far more than any object of a backup has. */

@@ -143,6 +143,30 @@ describe('a storage that misbehaves', () => {
     expect(await backUp('second')).toMatchObject(completed)
   })
 
+  test('gets no backup while a request of a deletion whose master has died may still arrive', async () => {
+    expect(await backUp('cut')).toMatchObject(completed)
+    const deleting = hold(/^DELETE .*\/blocks\//)
+    const deletion = remove('cut').catch(() => null)
+    await until('the deletion removes blocks', () => deleting.isReached)
+    for (const {process} of cluster.masters) {
+      await process.end('SIGKILL')
+      process.start()
+    }
+    await cluster.whenReady()
+    await deletion
+    const from = s3.requests.length
+    const begin = () => beginBackup(cluster, 'items', s3.storage, {version_id: 'after'}).catch(() => null)
+    await until('the lock of the dead master has ended', async () => (await begin()) !== null, 120_000)
+    const reason = async () => (await cluster.ask('GET', `${versionPath('after')}/progress`)).waits_for ?? ''
+    await until('the backup waits', async () => (await reason()).includes('an interrupted deletion'))
+    expect(s3.requests.slice(from).filter((request) => request.includes('/blocks/'))).toEqual([])
+    deleting.release()
+    const command = (await reason()).split(': vearchctl ')[1].split(' ')
+    const released = await runJson([...command, '--yes', '--conf', cluster.conf])
+    expect(released.code).toBe(0)
+    expect(await backupEnd(cluster, 'items', {backup_id: 0, version_id: 'after'})).toMatchObject(completed)
+  })
+
   test('keeps a backup while it is being restored', async () => {
     expect(await backUp('other')).toMatchObject(completed)
     const reading = hold(/^GET .*\/blocks\//)

@@ -5,6 +5,7 @@
  * A record only reports on the work. It holds no credentials, so no other master can continue a task whose master has died. The
  * task then counts as failed, and the client sends the request again: what is stored already is not stored twice.
  */
+import type {BackedUpSpace} from '../../backup/backup-layout.js'
 import type {RemovalLock} from '../../backup/backup-removal.js'
 import type {BackupTask, BackupTaskKind} from '../../entity/backup.js'
 import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
@@ -16,6 +17,7 @@ import {type Call, type Dependencies, ownCall, wallSeconds} from '../dependencie
 import type {MasterSession} from '../session.js'
 import type {Background} from '../tasks/background.js'
 import {persistently} from '../tasks/persistently.js'
+import type {RemovalFence} from './removal-fence.js'
 
 /** Vearch's answer. Values that are zero are left out. */
 export interface BackupProgress {
@@ -127,7 +129,12 @@ export class BackupTasks {
    * Runs `work` under a cluster-wide lock that excludes backups of the space and other deletions of its backups. Errors:
    * PARAM_ERROR if one of them is running.
    */
-  async withoutBackups<T>(db: string, space: string, call: Call, work: (lock: RemovalLock) => Promise<T>): Promise<T> {
+  async withoutBackups<T>(
+    {db, space}: Omit<BackedUpSpace, 'cluster'>,
+    fence: RemovalFence | null,
+    call: Call,
+    work: (lock: RemovalLock) => Promise<T>,
+  ): Promise<T> {
     const {repository} = this.dependencies
     const [taskKey, key] = [repository.keys.backupTask('backup', db, space), this.#removalKey(db, space)]
     const options = {signal: call.signal}
@@ -144,6 +151,8 @@ export class BackupTasks {
         return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}
       })
       const assertHeld = async () => {
+        // First, so that a backup that begins after the loss of the lock finds the fence.
+        await fence?.hold(writing)
         const held = await repository.store.get(key, writing)
         // Masters of earlier releases do not know the lock, but they too write the record before they store anything.
         const task = await repository.record<BackupTask>(taskKey, writing)
@@ -152,7 +161,7 @@ export class BackupTasks {
       }
       return await work({versions: last === null ? [] : [last.value.version_id, ...last.value.completed], assertHeld})
     } finally {
-      await this.#unlock(key, value)
+      await this.#unlock(key, value, fence)
     }
   }
 
@@ -207,9 +216,10 @@ export class BackupTasks {
   }
 
   /** Deletes the lock if it still has this value. The lock blocks all backups of the space, so a failure is retried in the background. */
-  async #unlock(key: string, value: string): Promise<void> {
+  async #unlock(key: string, value: string, fence: RemovalFence | null): Promise<void> {
     const {store} = this.dependencies.repository
     const unlock = async () => {
+      await fence?.lift(writing)
       const held = await store.get(key, writing)
       if (held === null || new TextDecoder().decode(held.value) !== value) return
       await store.transact({compare: [unchanged(held)], then: [{type: 'delete', key}]}, writing)

@@ -23,6 +23,7 @@ import {tellPartitions} from '../spaces/tell-partitions.js'
 import {persistently} from '../tasks/persistently.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
 import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
+import {RemovalFence} from './removal-fence.js'
 
 export interface BackupRequest {
   readonly storage: BackupStorage
@@ -72,6 +73,9 @@ export class Backups {
       await addToIndex(store, source, name.version)
     })
     task.run(async (own) => {
+      task.plan(space.partitions.length)
+      const passFence = async () => this.#fenceOf(name, request.storage)?.passed(task.waits, own)
+      await persistently(this.dependencies, {what: 'the metadata', waits: task.waits}, own, passFence)
       const began = this.env.clock.wallMs()
       const {partitions, space: stored} = await this.#storePartitions(name, space, {request, task}, own)
       const backup: SpaceBackup = {
@@ -116,7 +120,7 @@ export class Backups {
   async remove(name: Omit<BackupName, 'cluster'>, storage: BackupStorage, call: Call): Promise<number> {
     if (!isVersion(name.version)) throw badVersion(name.version)
     const store = openObjectStore(storage, this.env)
-    return this.tasks.withoutBackups(name.db, name.space, call, async (lock) => {
+    return this.tasks.withoutBackups(name, this.#fenceOf(name, storage), call, async (lock) => {
       await this.tasks.assertNotRestored(recordKey({cluster: this.cluster, ...name}), call)
       const forget = () => this.tasks.forget(name.db, name.space, name.version)
       const removed = await removeBackup(store, {cluster: this.cluster, ...name}, lock).catch(
@@ -129,6 +133,11 @@ export class Backups {
       if (removed > 0) await forget()
       return removed
     })
+  }
+
+  /** A directory needs none, because its files are removed at once or never. */
+  #fenceOf(name: Omit<BackupName, 'cluster'>, {kind}: BackupStorage): RemovalFence | null {
+    return kind === 'directory' ? null : new RemovalFence(this.dependencies, name)
   }
 
   /** Repeats the work while the storage is away. */
