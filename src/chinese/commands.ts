@@ -84,8 +84,8 @@ export const commandsChinese = {
   'your text is saved in {}': '您编辑的内容保存在 {0}',
   'router {} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget {}':
     '路由节点 {0} 未注册：如果它在运行，则它无法连接 etcd，在恢复连接前会忽略此更改；如果它已永久下线：vearchctl router forget {1}',
-  'stored, but a server does not use it yet, and will when it is started: {}':
-    '已保存，但有服务器尚未使用，它启动后会使用：{0}',
+  'stored, but a server may not use it until it starts again or you repeat this: {}':
+    '已保存，但有服务器可能要等它重新启动或你重复此命令后才会使用：{0}',
   '{} has no records of cluster {}, only of {}': '{0} 中没有集群 {1} 的记录，只有 {2} 的',
   'select the cluster with --cluster {}, --conf or --context': '请用 --cluster {0}、--conf 或 --context 选择集群',
   'no metadata of cluster {} found ({})': '没有找到集群 {0} 的元数据 ({1})',

@@ -274,7 +274,11 @@ describe('commands for entities', () => {
       8,
       undefined,
       // the servers take their ids in any order
-      [expect.stringMatching(/^stored, but a server does not use it yet, and will when it is started: node [12]$/)],
+      [
+        expect.stringMatching(
+          /^stored, but a server may not use it until it starts again or you repeat this: node [12]$/,
+        ),
+      ],
     ])
     expect(await rowsOf('space config get late/images', 'key', 'value')).toContainEqual(['slow_search_time', 5])
     expect((await command('audit list')).body.data?.[0]).toMatchObject({action: 'space config set', outcome: 'done'})

@@ -122,7 +122,7 @@ function refuseEarlierMaster({needs = []}: MasterRequest, thrown: unknown): void
 
 function unused(error: string): Text {
   const server = error.replace(/^.*\bnode:\[(\d+)\]$/, 'node $1')
-  return sentence`stored, but a server does not use it yet, and will when it is started: ${server}`
+  return sentence`stored, but a server may not use it until it starts again or you repeat this: ${server}`
 }
 
 /** What a master says of the servers that it could not tell (`src/master/settings.ts`). */

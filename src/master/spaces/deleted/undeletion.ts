@@ -152,10 +152,8 @@ export class Undeletion {
       if (silent.length === 0) return
       if (early.remainingMs() <= 2 * pollMs) {
         const why = obstacle === null ? '' : `: ${obstacle.message}`
-        throw new CodedError('TIMEOUT', `it is undeleted, but partitions [${silent}] do not serve yet${why}`, {
-          outcome: 'unknown',
-          hint: 'the masters go on; vearchctl doctor says what is missing',
-        })
+        const detail = `it is undeleted, but partitions [${silent}] do not serve yet${why}; the masters go on`
+        throw new CodedError('TIMEOUT', `${detail}, and vearchctl doctor says what is missing`, {outcome: 'unknown'})
       }
       await clock.sleep(pollMs, call.signal)
     }
