@@ -6,7 +6,7 @@ import {systemRandom} from '../env/random.js'
 import {BackOff} from '../env/tasks/back-off.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
 import {CodedError, type Outcome, paramError} from '../errors/coded-error.js'
-import {errorNameOf} from '../errors/codes.js'
+import {errorNameOf, etcdUnreachable} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'
 import {killedByOperator, passingErrors} from '../errors/passing-errors.js'
 
@@ -160,7 +160,7 @@ function answerIn<T>(status: number, text: string, waitMs: number | null, doubt:
   if (code === 0) return {data: data as T}
   const name = errorNameOf(code)
   const isBusy = status === 429 || status === 503
-  const isPassing = isBusy || status === 504 || passingErrors.has(name)
+  const isPassing = isBusy || status === 504 || passingErrors.has(name) || String(msg).includes(etcdUnreachable)
   const detail = String(msg ?? `status ${status}`).replace(`${name.toLowerCase()}:`, '')
   const isUnknown = outcome === 'unknown' || name === 'TIMEOUT'
   const error = new CodedError(name, detail, {outcome: isUnknown ? doubt : 'rejected', retryable: isPassing})

@@ -84,9 +84,8 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     requireOptions('get', options, fieldKeys)
     if (!Array.isArray(ids)) throw paramError('get takes an array of ids')
     const found: KnownDocument<Fields>[] = []
-    for (let at = 0; at < ids.length; at += idsAtOnce) {
-      const body = {...this.#body(options), document_ids: ids.slice(at, at + idsAtOnce)}
-      const {documents} = await this.#read<Documents<Fields>>('query', body)
+    for (const part of partsOf(ids)) {
+      const {documents} = await this.#read<Documents<Fields>>('query', {...this.#body(options), ...part})
       for (const document of documents ?? []) found.push(chosen(document, options))
     }
     return found
@@ -159,14 +158,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   async update(options: DocumentDeletion<Fields> & {readonly set: Partial<Fields>}, ...more: never[]): Promise<void> {
     requireArguments('update', more)
     requireOptions('update', options as FilterOptions<Fields> & {set: object}, ['set', ...filterKeys])
-    const body = {...this.#names, filters: filterIn(options), set: options.set}
-    for (;;) {
-      const {total, more: isLeft} = await this.#whole<{total: number; more?: boolean}>('update', body)
-      if (isLeft !== true) return
-      // Each request begins with the first document again, so the next one would get no further.
-      if (total === 0)
-        throw new CodedError('TIMEOUT', 'the update is incomplete: raise timeoutMs', {outcome: 'unknown'})
-    }
+    await this.#change('update', [{filters: filterIn(options), set: options.set}])
   }
 
   /** All documents that match, page by page as they are needed. */
@@ -188,18 +180,30 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   /** Deletes the documents with these ids, or all that match a filter. Ids that do not exist are no error. */
   async delete(which: readonly string[] | DocumentDeletion<Fields>, ...more: never[]): Promise<void> {
     requireArguments('delete', more)
-    if (Array.isArray(which)) {
-      for (let at = 0; at < which.length; at += idsAtOnce) {
-        await this.#whole('delete', {...this.#names, document_ids: which.slice(at, at + idsAtOnce)})
-      }
-      return
-    }
+    if (Array.isArray(which)) return this.#change('delete', partsOf(which))
     if (isObject(which)) requireOptions('delete', which as ReadOptions<Fields>, filterKeys)
     const filters = isObject(which) ? filterIn(which as ReadOptions<Fields>) : undefined
     if (filters === undefined) throw paramError('delete takes an array of ids, or {filter}')
-    const body = {...this.#names, filters, limit: deletedAtOnce}
-    let isLeft = true
-    while (isLeft) isLeft = (await this.#whole<{more?: boolean}>('delete', body)).more === true
+    await this.#change('delete', [{filters, limit: deletedAtOnce}])
+  }
+
+  /** Sends each part until nothing of it is left. Behind an alias, a part stays with the space in which it began. */
+  async #change(verb: 'update' | 'delete', parts: readonly object[]): Promise<void> {
+    let hasActed = false
+    const inDoubt = (cause: unknown) => {
+      if (!hasActed || !(cause instanceof CodedError)) throw cause
+      throw new CodedError(cause.errorName, `the ${verb} is incomplete: ${cause.detail}`, {outcome: 'unknown', cause})
+    }
+    for (const part of parts) {
+      for (let {db_name, space_name} = this.#names; ; ) {
+        const answer = await this.#whole<Changed>(verb, {db_name, space_name, ...part}).catch(inDoubt)
+        hasActed = true
+        if (answer.more !== true) break
+        // Each request begins with the first document again, so the next one would get no further.
+        if (verb === 'update' && answer.total === 0) inDoubt(new CodedError('TIMEOUT', 'raise timeoutMs'))
+        ;({db_name = db_name, space_name = space_name} = answer)
+      }
+    }
   }
 
   #read<Answer>(verb: 'query' | 'count' | 'scroll', body: object): Promise<Answer> {
@@ -308,6 +312,11 @@ function* batchesOf<Document>(documents: readonly Document[]): Generator<Documen
   if (batch.length > 0) yield batch
 }
 
+function partsOf(ids: readonly string[]): object[] {
+  const length = Math.ceil(ids.length / idsAtOnce)
+  return Array.from({length}, (_, at) => ({document_ids: ids.slice(at * idsAtOnce, (at + 1) * idsAtOnce)}))
+}
+
 function filterIn<Fields>({filter, filters}: FilterOptions<Fields>): FilterGroup<Fields> | undefined {
   if (filter != null && filters != null) throw paramError('filter and filters are the same option: give one of them')
   return filter ?? filters ?? undefined
@@ -318,6 +327,8 @@ interface Documents<Fields> {
   /** Null after the last page. */
   readonly cursor?: string | null
 }
+
+type Changed = Readonly<{total: number; more?: boolean; db_name?: string; space_name?: string}>
 
 interface Item {
   readonly code?: number

@@ -20,18 +20,15 @@ import {isAnswerTooLarge} from '../rpc/answer-size.js'
 import {onlyIds} from '../rpc/ps-messages.js'
 import {idsWithinKeyFilter, keyFilterOf, withKeyFilter} from './key-filter.js'
 import {isReplaced} from './layout-changes.js'
-import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
+import {outcomesOf, partialAnswers} from './outcome.js'
 import {refusing} from './refusal.js'
 import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
 import {checkedAgainst, partitionsOf, type SearchRequest} from './search-request.js'
 import {type WholeWrite, WriteRounds} from './write-rounds.js'
 
-export interface DeleteReply extends PartialFailure {
-  readonly total: number
+export interface DeleteReply extends WholeWrite {
   readonly document_ids: readonly string[]
-  /** Present if documents are left that match the filter. */
-  readonly more?: true
 }
 
 /** In one partition and round. Ids may be long. */
@@ -57,7 +54,7 @@ export class DeleteService {
     })
     if (filter !== null && request.all) {
       const ask = (partitionId: PartitionId) => ({partitionId, filter, limit: deletedAtOnce})
-      return rounds.run(partitions, (partition) => async () => {
+      return rounds.run(partitions, this.parts.spaces.unfinished(request, space), (partition) => async () => {
         const {deleted, more} = await this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context)
         return {count: deleted.length, more: more ?? deleted.length > 0}
       })
@@ -125,11 +122,11 @@ export class DeleteService {
     space: Space,
     partitions: readonly PartitionId[],
     filter: Filter,
-    {page: {limit}}: SearchRequest,
+    request: SearchRequest,
     context: RequestContext,
   ): Promise<DeleteReply> {
     const bytesMax = Math.floor(limits.result.max / partitions.length)
-    const ask = (partitionId: PartitionId) => ({partitionId, filter, limit, bytesMax})
+    const ask = (partitionId: PartitionId) => ({partitionId, filter, limit: request.page.limit, bytesMax})
     const outcomes = await outcomesOf(partitions, (partition) =>
       this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context).catch((thrown) => {
         if (!isAnswerTooLarge(thrown)) throw thrown
@@ -140,8 +137,8 @@ export class DeleteService {
     )
     const {answers, failure} = partialAnswers(outcomes, 'writes', context.notes)
     const ids = answers.flatMap(({deleted}) => deleted)
-    const isMore = answers.some(({more}) => more)
-    return {total: ids.length, document_ids: ids, ...(isMore ? {more: true} : {}), ...failure}
+    const rest = answers.some(({more}) => more) ? this.parts.spaces.unfinished(request, space) : {}
+    return {total: ids.length, document_ids: ids, ...rest, ...failure}
   }
 }
 

@@ -29,6 +29,8 @@ export interface SpaceNames {
   readonly spaceName: string
 }
 
+export type Unfinished = {readonly more: true; readonly db_name?: string | undefined; readonly space_name?: string}
+
 export class SpaceLookup {
   constructor(
     private readonly view: LiveView,
@@ -63,6 +65,11 @@ export class SpaceLookup {
     if (isBeingCreated(found)) throw paramError(`space:[${names.spaceName}] is being created`, {retryable: true})
     context.notes?.concerns(found)
     return found
+  }
+
+  /** What the answer of an unfinished write says. Behind an alias it names the space, so that the rest goes there even if the alias moves. */
+  unfinished({spaceName}: SpaceNames, {db_id, name}: Space): Unfinished {
+    return spaceName === name ? {more: true} : {more: true, db_name: this.view.dbs.get(db_id)?.name, space_name: name}
   }
 
   /** Returns the space, or why there is none. */

@@ -31,7 +31,7 @@ export class UpdateService {
     return layouts.follow(context, async () => {
       const space = await refusing('failed', () => spaces.find(request, context))
       const {partitions, ...update} = refusing('invalid', () => this.#checked(space, request, context))
-      return rounds.run(partitions, (partition) => {
+      return rounds.run(partitions, spaces.unfinished(request, space), (partition) => {
         let range: {from: number; to: number | null} = {from: 0, to: null}
         return async () => {
           const ask = (partitionId: PartitionId) => ({partitionId, ...update, ...range})

@@ -4,12 +4,11 @@ import type {RequestContext} from '../entity/request.js'
 import {isReplaced} from './layout-changes.js'
 import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
 import {refusing} from './refusal.js'
+import type {Unfinished} from './space-lookup.js'
 
-export interface WholeWrite extends PartialFailure {
+export interface WholeWrite extends PartialFailure, Partial<Unfinished> {
   /** The documents that were changed. */
   readonly total: number
-  /** Present if the time was not enough. */
-  readonly more?: true
 }
 
 type Round = () => Promise<{readonly count: number; readonly more: boolean}>
@@ -25,8 +24,8 @@ export class WriteRounds {
     this.#lastMs = context.remainingMs() * lastShare
   }
 
-  /** It may be called again after partitions were replaced, and then counts on. */
-  async run(partitions: readonly PartitionId[], roundOf: (partition: PartitionId) => Round): Promise<WholeWrite> {
+  /** It may be called again after partitions were replaced, and then counts on. `rest` is added if the time was not enough. */
+  async run(partitions: readonly PartitionId[], rest: Unfinished, roundOf: (partition: PartitionId) => Round) {
     const outcomes = await outcomesOf(partitions, async (partition) => {
       for (const round = roundOf(partition); ; ) {
         const {count, more} = await round()
@@ -40,6 +39,6 @@ export class WriteRounds {
     const {answers, failure} = refusing('unprocessable', () =>
       partialAnswers([...outcomes, ...done], 'writes', this.context.notes),
     )
-    return {total: this.#total, ...(answers.includes(true) ? {more: true} : {}), ...failure}
+    return {total: this.#total, ...(answers.includes(true) ? rest : {}), ...failure}
   }
 }

@@ -3,7 +3,7 @@ import {createServer, type Server} from 'node:http'
 import type {AddressInfo} from 'node:net'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterEach, describe, expect, test} from 'vitest'
+import {afterEach, describe, expect, test, vi} from 'vitest'
 import {Client, type SpaceClient} from '../../src/client/client.js'
 import {freePorts} from '../harness/etcd.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
@@ -22,6 +22,7 @@ interface Reply {
 
 const servers: Server[] = []
 afterEach(() => {
+  vi.restoreAllMocks()
   for (const server of servers.splice(0)) {
     server.close()
     server.closeAllConnections()
@@ -55,6 +56,7 @@ describe('a request that does no harm is repeated', () => {
     ['the connection was cut', null],
     ['a partition has no leader', noLeader],
     ['the router is busy', {status: 503, headers: {'retry-after': '0'}, json: {code: 1, msg: 'no memory'}}],
+    ['etcd is away', {json: {code: 1, msg: 'internal_error:cannot reach etcd: no response'}}],
     ['a proxy answers', {status: 502, json: 'Bad Gateway'}],
   ])('after %s', async (_, failure) => {
     const {url, sent} = await router(failure, found)
@@ -195,6 +197,15 @@ test('an update goes on while it gets further, and fails when it does not', asyn
   expect(sent).toHaveLength(2)
 })
 
+test('a delete that fails after its first request has an unknown outcome', async () => {
+  const {url} = await router({json: {code: 0, data: {total: 400}}}, {json: {code: 6, msg: 'param_error:no such space'}})
+  const ids = Array.from({length: 401}, (_, n) => `d${n}`)
+  const space = new Client(url).space('db', 'space')
+  const detail = 'the delete is incomplete: no such space'
+  await expect(space.delete(ids)).rejects.toMatchObject({errorName: 'PARAM_ERROR', outcome: 'unknown', detail})
+  await expect(space.delete(ids)).rejects.toMatchObject({outcome: 'rejected'})
+})
+
 describe('no option is ignored', () => {
   const filter = {operator: 'AND', conditions: [{field: 'tenant', operator: 'IN', value: ['ann']}]} as const
   const wrong = (value: unknown) => value as never
@@ -287,7 +298,15 @@ test('the client stores, finds, reads and deletes documents of a real cluster', 
     expect((await items.get(['i0', 'i1'], {withVectors: true})).map(({shape}) => shape)).toEqual([[0, 0]])
     expect((await client.spaces('shop')).map(({doc_num}) => doc_num)).toEqual([1_498])
     await items.upsert(Array.from({length: 1_000}, () => ({price: 100, shape: [0, 0]})))
-    await items.delete({filter})
+    await client.setAlias('current', 'shop', 'items')
+    const {fetch} = globalThis
+    vi.spyOn(globalThis, 'fetch').mockImplementationOnce(async (...request) => {
+      const answer = await fetch(...request)
+      await client.deleteAlias('current')
+      return answer
+    })
+    // This takes two requests, and the alias is gone after the first.
+    await client.space<Item>('shop', 'current').delete({filter})
     expect((await client.spaces('shop')).map(({doc_num}) => doc_num)).toEqual([98])
     await client.deleteSpace('shop', 'items')
     await expect(new Client(cluster.url, {password: 'wrong'}).dbs()).rejects.toMatchObject({
