@@ -9,33 +9,21 @@ export type SequenceName = (typeof sequences)[number]
 /** What a key is about, with the ids in it. */
 export type ParsedKey =
   | {readonly kind: 'sequence'; readonly sequence: SequenceName}
-  | {readonly kind: 'dbName'; readonly id: DbId}
-  | {readonly kind: 'dbId'; readonly name: string}
-  | {readonly kind: 'db'; readonly id: DbId}
-  | {readonly kind: 'space'; readonly dbId: DbId; readonly id: SpaceId}
-  | {readonly kind: 'spaceConfig'; readonly dbId: DbId; readonly id: SpaceId}
-  | {readonly kind: 'partition'; readonly id: PartitionId}
-  | {readonly kind: 'server'; readonly id: NodeId}
-  | {readonly kind: 'failServer'; readonly id: NodeId}
+  | {readonly kind: 'dbName' | 'db'; readonly id: DbId}
+  | {readonly kind: 'dbId' | 'user' | 'role' | 'alias' | 'mute' | 'notice' | 'duty'; readonly name: string}
+  | {readonly kind: 'space' | 'spaceConfig'; readonly dbId: DbId; readonly id: SpaceId}
+  | {readonly kind: 'partition' | 'replicaChange'; readonly id: PartitionId}
+  | {readonly kind: 'server' | 'failServer' | 'cordon' | 'startedServer'; readonly id: NodeId}
   | {readonly kind: 'router'; readonly ip: string}
-  | {readonly kind: 'requestLimit' | 'memoryLimit' | 'slowSearchIsolation'}
-  | {readonly kind: 'user' | 'role' | 'alias'; readonly name: string}
-  | {readonly kind: 'mute'; readonly name: string}
-  | {readonly kind: 'notice'; readonly name: string}
-  | {readonly kind: 'cordon'; readonly id: NodeId}
+  | {readonly kind: 'requestLimit' | 'memoryLimit' | 'slowSearchIsolation' | 'restart' | 'lastTransfer' | 'unknown'}
   | {readonly kind: 'startedRouter'; readonly address: string}
-  | {readonly kind: 'startedServer'; readonly id: NodeId}
   | {readonly kind: 'member'; readonly memberId: string}
   | {readonly kind: 'lock'; readonly name: string; readonly leaseId: string}
   | {readonly kind: 'deletion'; readonly id: SpaceId; readonly version: number}
   | {readonly kind: 'removal'; readonly id: SpaceId}
-  | {readonly kind: 'replicaChange'; readonly id: PartitionId}
-  | {readonly kind: 'duty'; readonly name: string}
   | {readonly kind: 'backupTask'; readonly task: BackupTaskKind; readonly db: string; readonly space: string}
-  | {readonly kind: 'restart' | 'lastTransfer'}
   | {readonly kind: 'runningPlan' | 'indexChange'; readonly id: string}
   | {readonly kind: 'backupSchedule' | 'scheduledBackups'; readonly db: string; readonly space: string}
-  | {readonly kind: 'unknown'}
 
 /** A base class, because the fields of `Keys` are made from these before its own constructor could run. */
 class ClusterRoot {

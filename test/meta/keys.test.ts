@@ -188,7 +188,7 @@ describe('for any names and ids,', () => {
 })
 
 /** Without locks, whose keys contain a lease, and mutes, whose names are encoded. */
-type Built = Extract<ParsedKey, {kind: Exclude<ParsedKey['kind'], 'unknown' | 'lock' | 'mute'>}>
+type Built = ParsedKey & {kind: Exclude<ParsedKey['kind'], 'unknown' | 'lock' | 'mute'>}
 
 function isBuilt(what: ParsedKey): what is Built {
   return what.kind !== 'unknown' && what.kind !== 'lock' && what.kind !== 'mute'

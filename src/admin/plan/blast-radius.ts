@@ -27,7 +27,7 @@ interface OnPartition {
   readonly loses: Loss
 }
 
-interface Loss {
+export interface Loss {
   /** Null if unknown. */
   readonly docs: number | null
   readonly bytes: number | null

@@ -22,7 +22,7 @@ export interface NodeReport {
   readonly symptoms?: ServerSymptoms
 }
 
-/** The answer of a router about itself. */
+/** The answer of a router about itself. A master tells the same, and more. */
 export interface RouterReport {
   readonly cluster: string
   readonly version: string
@@ -56,14 +56,9 @@ export function routerReportIn(data: unknown): RouterReport {
 }
 
 /** The report of a master about itself and the metadata store that it uses. */
-export interface MasterReport {
-  /** The cluster that the master serves. */
-  readonly cluster: string
-  readonly version: string
-  readonly certificate?: Expiry
+export interface MasterReport extends RouterReport {
   /** It does not reach etcd. */
   readonly isCutOff?: boolean
-  readonly unreached?: readonly UnreachedServer[]
   readonly members: readonly ReportedMember[]
   /** Alarms and connection failures of etcd's members. Empty if the master does not report them. */
   readonly memberErrors: readonly ReportedMemberErrors[]

@@ -2,8 +2,7 @@
  * The entries of a log that are in memory: the newest ones, and those that were read from disk for a member that is
  * behind. The core reads entries here, and requests missing ones, which `load` then reads.
  */
-import type {Entry} from '../../raft/entry.js'
-import {entryBytes, withinBytes} from '../../raft/entry.js'
+import {type Entry, entryBytes, withinBytes} from '../../raft/entry.js'
 import type {LogRange} from '../../raft/ready.js'
 import type {GroupLog} from '../log.js'
 import {decodeEntry} from './entry-payload.js'

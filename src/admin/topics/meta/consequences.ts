@@ -4,7 +4,7 @@ import {Buffer} from 'node:buffer'
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {ContentReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
-import {type AutomaticAction, nextAutomaticActions} from '../../plan/blast-radius.js'
+import {type AutomaticAction, type Loss, nextAutomaticActions} from '../../plan/blast-radius.js'
 import type {Listing} from '../../session/listing.js'
 import {asWritten, metadataOf} from '../../session/records/metadata-reader.js'
 import type {Session} from '../../session/session.js'
@@ -12,14 +12,10 @@ import {clusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import type {PreparedChange} from './record-change.js'
 
-export interface Consequence extends Pick<AutomaticAction, 'job' | 'does'> {
+/** `docs` and `bytes` are also null if nothing is lost. */
+export interface Consequence extends Loss, Pick<AutomaticAction, 'job' | 'does'> {
   readonly subject: string
   readonly node: NodeId | null
-  /** The number of documents that would be lost; null if it is unknown or nothing is lost. */
-  readonly docs: number | null
-  readonly bytes: number | null
-  /** True if no other node is known to have a copy. */
-  readonly isLastCopy: boolean
   /** False if the action is already due with the current metadata. */
   readonly isNew: boolean
 }
