@@ -21,6 +21,7 @@ export const partitionsChinese = {
   'node {} serves partition {} with {} documents': '节点 {0} 正在提供分区 {1}，有 {2} 个文档',
   'partition {} has a leader: node {}': '分区 {0} 有主副本：节点 {1}',
   'partition {} is not lost: node {} has {}': '分区 {0} 没有丢失：节点 {1} 有 {2}',
+  'a replica that a restart opens': '一个重启后即可打开的副本',
   '{} documents and further writes in its log': '{0} 个文档，日志中还有其他写入',
   '{} documents': '{0} 个文档',
   'restore a backup of its space, or let it begin without documents: vearchctl partitions restore {} --empty':

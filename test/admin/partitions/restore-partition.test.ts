@@ -32,6 +32,14 @@ test('a replica leads alone only if the majority is lost and it is sound', () =>
   expect(chosen(anywhere, lostMajority, empty)).toBeNull()
 })
 
+test('a partition is not lost while a restart would open its replica', () => {
+  const closed: Change = (cluster) => {
+    cluster.keepOnly(3, 1)
+    cluster.leaveClosed(3, 1)
+  }
+  expect(() => chosen(anywhere, closed)).toThrow('partition 1 is not lost: node 3 has a replica that a restart opens')
+})
+
 test('a replica whose only documents are in its log leads alone, and is not given up for an empty one', () => {
   const inLog: Change = (cluster) => {
     cluster.changeInfo(2, 1, {doc_num: 0})

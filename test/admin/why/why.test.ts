@@ -157,6 +157,18 @@ test('a partition whose replica was not opened, or lost a part of its log, is ex
   expect(findingsOf(checkOf('VC137'), damaged).map(({next}) => next)).toEqual(['vearchctl partitions salvage 1'])
 })
 
+test('an old copy in quarantine is not offered while a restart would open the only replica', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.keepOnly(3, 1)
+    cluster.leaveClosed(3, 1)
+  })
+  const kept = {bytes: 1, documents: 20, logWrites: 0, position: null, since: '2025-01-01', reason: 'moved', path: '/q'}
+  const copy = {...kept, node: nodeId(1), partition: partitionId(1)}
+  const offered = commands(whyPartition(snapshot, partitionId(1), [copy]))
+  expect(offered).toEqual(['vearchctl node restart FILE  # on 10.0.0.3'])
+  expect(findingsOf(checkOf('VC139'), snapshot).map(({severity}) => severity)).toEqual(['critical'])
+})
+
 test('the only copy of a partition, whose files were deleted, is explained with the command that saves it', () => {
   const snapshot = fixture((cluster) => {
     cluster.keepOnly(3, 1)

@@ -1,7 +1,7 @@
 import {beingConverted} from '../../../entity/stored-formats.js'
 import {texts} from '../../messages/message.js'
 import {listedReplicas} from '../../snapshot/observed-partition.js'
-import {hasOnlyOpenFiles, servingPartitions} from '../../snapshot/replica-facts.js'
+import {hasOnlyOpenFiles, running, servingPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck, evidence, ofPartition} from '../finding.js'
 import {awaitsRestart, replicaRemedy} from '../remedies/replica-commands.js'
 
@@ -41,6 +41,7 @@ export const vc139 = doctorCheck({
       for (const replica of replicas.filter(awaitsRestart)) {
         const {node, unopened} = replica
         yield {
+          severity: running(observed).length === 0 ? 'critical' : 'warning',
           subject: ofPartition(observed.id),
           message: say('VC139', {node, reason: unopened?.reason ?? ''}),
           evidence: [evidence({from: 'node', node, question: 'partitionInfo'}, {directory: unopened?.directory ?? ''})],

@@ -32,7 +32,7 @@ import {
   raftEvidence,
   recordEvidence,
 } from '../finding.js'
-import {replicaRemedy} from '../remedies/replica-commands.js'
+import {awaitsRestart, replicaRemedy} from '../remedies/replica-commands.js'
 import {causesOf, findingsAbout, isFault, withoutRepeats, withPossibleCommands} from './cause.js'
 import {nodeCause} from './why-node.js'
 
@@ -86,7 +86,7 @@ function lossCauses(
   copies: readonly QuarantineLine[] | null,
 ): Cause[] {
   const {id, listing} = observed
-  if (listing === null || !lacksDocuments(observed)) return []
+  if (listing === null || !lacksDocuments(observed) || listedReplicas(observed).some(awaitsRestart)) return []
   const [copy] = usableCopies(copies ?? [], observed)
   const next = `vearchctl partitions restore ${id}`
   if (copy !== undefined) {

@@ -14,6 +14,7 @@ import {CodedError, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {Candidates} from '../../diagnosis/placement/candidates.js'
+import {awaitsRestart} from '../../diagnosis/remedies/replica-commands.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import {withPlacement} from '../../plan/placements.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -26,6 +27,7 @@ import {
   hasLostMajority,
   intendedReplicas,
   leaderOf,
+  listedReplicas,
   type ObservedPartition,
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
@@ -89,7 +91,7 @@ export async function preparePartitionRestore(
   const source =
     copy === null
       ? 'without documents'
-      : `with ${contentText(copy.documents, copy.logWrites > 0)}, in quarantine since ${copy.since}`
+      : `with ${contentText(copy.documents, copy.logWrites > 0)}, in quarantine since ${copy.since}; any later writes are lost`
   const isLeaderOpen = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
   const instead = isLeaderOpen && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
   const step = `begin ${subject} anew on node ${target}, ${source}${instead}`
@@ -117,6 +119,8 @@ export function survivor(
   observed: ObservedPartition,
   {node, isEmpty}: Pick<RestoreChoice, 'node' | 'isEmpty'>,
 ): Survivor | null {
+  const closed = listedReplicas(observed).find(awaitsRestart)
+  if (closed !== undefined) throw notLost(observed, closed.node, sentence`a replica that a restart opens`)
   const progress = ({info: {raft_status: status}}: Survivor, field: 'Commit' | 'Index') => Number(status?.[field] ?? 0)
   const isLost = hasLostMajority(observed, awayFrom(snapshot, observed))
   const isChosen = (replica: Survivor) => !replica.info.error && (node === null || replica.node === node)
@@ -127,8 +131,11 @@ export function survivor(
   if (first === undefined) return null
   const left = holders.find(isChosen)
   if (left !== undefined && !isEmpty && isLost) return left
-  const detail = sentence`partition ${observed.id} is not lost: node ${first.node} has ${contentOf(first.info)}`
-  throw refused(detail, `vearchctl why partition ${observed.id}`)
+  throw notLost(observed, first.node, contentOf(first.info))
+}
+
+function notLost({id}: ObservedPartition, node: NodeId, content: Sentence): CodedError {
+  return refused(sentence`partition ${id} is not lost: node ${node} has ${content}`, `vearchctl why partition ${id}`)
 }
 
 /** After a crash, acknowledged writes may be in the log alone, until a leader says that they are committed. */
