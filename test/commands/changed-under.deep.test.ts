@@ -82,6 +82,14 @@ describe('between the creation and the execution of a plan,', () => {
     expect(await asked.exited()).toBe(130)
   })
 
+  test('the time that passes does not make another plan', async () => {
+    const key = keys.partition(partitionId(1))
+    await cluster.store.transact({then: [{type: 'delete', key}]})
+    const asked = await confirm('repair', 'VC105', '1')
+    asked.type(`y${pressed.enter}`)
+    await asked.shows('1/1 write')
+  })
+
   test('a number of replicas that someone else has set is not lowered again', async () => {
     const asked = await confirm('space', 'replicas', 'set', 'web/img', '2')
     await put(keys.space(dbId(1), spaceId(1)), (record) => {

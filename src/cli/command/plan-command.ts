@@ -154,7 +154,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     for (;;) {
       const changes = await this.#showChanges(plan, since)
       const currentSteps = isAsked && make !== undefined ? make(await collectSnapshot(this.session)).steps : steps
-      const isDifferent = stringifyJson(currentSteps) !== stringifyJson(steps)
+      const isDifferent = timeless(currentSteps) !== timeless(steps)
       if (isDifferent) {
         const texts = currentSteps.map((step) => this.#text(planStepMessage(step)))
         this.#warn(planText('change.otherPlan', {steps: texts}))
@@ -205,6 +205,9 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     return messageText(of, this.words.catalogue)
   }
 }
+
+/** A step that writes a new record of a partition has the time of planning in it. */
+const timeless = (steps: Plan['steps']) => stringifyJson(steps).replace(/update_time\\*":\d+/g, '')
 
 type Planner = (snapshot: ClusterSnapshot) => Plan
 type PlanRow = AppliedStep | ProposedStep | PlanHistory
