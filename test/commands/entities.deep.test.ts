@@ -121,6 +121,8 @@ describe('commands for entities', () => {
     ])
     expect(await rowsOf('space list', 'name')).toEqual([['images']])
     expect((await command(`meta restore ${before} -y`)).body.error?.hint).toContain('--force=online')
+    const {stderr} = await runCli(['meta', 'restore', before, '-y', '--conf', cluster.conf])
+    expect(stderr).toContain('the file lacks the space images')
   })
 
   test('show the health of a space', async () => {
