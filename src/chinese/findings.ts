@@ -163,8 +163,8 @@ export const findingsChinese = {
   'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.':
     '没有索引时，搜索会逐一比较每个向量。构建失败的索引在重建之前不会恢复。',
   'partitions lack an index of their space: vearchctl doctor VC124': '有分区缺少其空间的索引：vearchctl doctor VC124',
-  'node {node} lacks the index {index}: a change is under way, or a drop was left half done and has to be repeated':
-    '节点 {node} 缺少索引 {index}：有更改正在进行，或删除只完成了一半，需要重复执行',
+  'node {node} lacks the index {index}: a change is under way or is being reverted; if this stays, repeat the drop':
+    '节点 {node} 缺少索引 {index}：变更正在进行或正在撤回；如果一直如此，请重新删除该索引',
   'node {node}: index build failed for {indexes}': '节点 {node}：索引 {indexes} 构建失败',
   'node {node}: {docs} documents without an index; every search scans all of them':
     '节点 {node}：{docs} 个文档没有索引；每次搜索都会扫描全部文档',

@@ -30,7 +30,8 @@ const say = texts({
 export const blockedBy = texts({
   'plan.blocked.noTarget':
     'partition {partition}: no server can take the replica of node {node} (pool, rack or zone rules, or every server has one already)',
-  'plan.blocked.noLeader': 'partition {partition} has no leader, so its replicas cannot be changed',
+  'plan.blocked.noLeader':
+    'partition {partition} has no leader, so its replicas cannot be changed: vearchctl why partition {partition}',
   'plan.blocked.changing': 'partition {partition}: its replicas are being changed; repeat this afterwards',
   'plan.blocked.noHeir': 'partition {partition}: no other replica is up that could become leader',
   'plan.blocked.refused': 'partition {partition}: {reason}',

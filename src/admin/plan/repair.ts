@@ -8,6 +8,7 @@
 import {dbId, type NodeId, nodeId, type PartitionId, partitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
+import {shellCommand} from '../../entity/shell-word.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
 import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {type Finding, findingText, subjectText} from '../diagnosis/finding.js'
@@ -249,11 +250,10 @@ function restoreDb(draft: PlanDraft, {subject}: Finding): void {
   const id = space?.value.db_id
   const indexed = [...metadata.dbIds].find(([, {value}]) => Number(value) === id)?.[0]
   const name = id === undefined ? undefined : (metadata.dbNames.get(id)?.value ?? indexed)
+  const hint =
+    id === undefined ? 'vearchctl doctor VC107' : shellCommand`vearchctl meta recover ${metadata.keys.db(id)}`
   if (id === undefined || name === undefined)
-    throw refused(
-      `no key contains the name of the database of ${subject.name}`,
-      'restore the database record from a backup',
-    )
+    throw refused(`no key contains the name of the database of ${subject.name}`, hint)
   draft.write(metadata.keys.db(id), null, stringifyJson({id, name}))
 }
 

@@ -31,7 +31,7 @@ export const vc118 = doctorCheck({
         subject: ofSpace(spaceName(snapshot, space.value)),
         message: wrong === 0 ? say('VC118.gap', {partition: id, slot}) : say('VC118', {partition: id, slot, before}),
         evidence: [recordEvidence(space, {partition: id, partition_slot: slot, before})],
-        next: shellCommand`vearchctl partitions list --space ${spaceName(snapshot, space.value)}`,
+        next: shellCommand`vearchctl meta history ${space.key}`,
       }
     }
   },

@@ -9,7 +9,7 @@ import {degradation, doctorCheck, evidence, ofPartition} from '../finding.js'
 const say = texts({
   VC124: 'node {node}: index build failed for {indexes}',
   'VC124.dropped':
-    'node {node} lacks the index {index}: a change is under way, or a drop was left half done and has to be repeated',
+    'node {node} lacks the index {index}: a change is under way or is being reverted; if this stays, repeat the drop',
   'health.indexLost': 'partitions lack an index of their space: vearchctl doctor VC124',
   'VC124.unbuilt': 'node {node}: {docs} documents without an index; every search scans all of them',
 })

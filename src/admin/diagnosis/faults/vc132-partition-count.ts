@@ -23,7 +23,7 @@ export const vc132 = doctorCheck({
         subject: ofSpace(spaceName(snapshot, space.value)),
         message: say('VC132', {has: partitions.length, wanted: partition_num * ranges}),
         evidence: [recordEvidence(space, {partitions: partitions.length, partition_num, ranges})],
-        next: shellCommand`vearchctl meta get ${space.key}`,
+        next: shellCommand`vearchctl meta history ${space.key}`,
       }
     }
   },
