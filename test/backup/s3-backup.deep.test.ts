@@ -157,11 +157,12 @@ describe('a storage that misbehaves', () => {
     const from = s3.requests.length
     const begin = () => beginBackup(cluster, 'items', s3.storage, {version_id: 'after'}).catch(() => null)
     await until('the lock of the dead master has ended', async () => (await begin()) !== null, 120_000)
-    const reason = async () => (await cluster.ask('GET', `${versionPath('after')}/progress`)).waits_for ?? ''
+    const reason = async () =>
+      (await cluster.ask<{waits_for?: string}>('GET', `${versionPath('after')}/progress`)).waits_for ?? ''
     await until('the backup waits', async () => (await reason()).includes('an interrupted deletion'))
     expect(s3.requests.slice(from).filter((request) => request.includes('/blocks/'))).toEqual([])
     deleting.release()
-    const command = (await reason()).split(': vearchctl ')[1].split(' ')
+    const command = (await reason()).replace(/.*: vearchctl /, '').split(' ')
     const released = await runJson([...command, '--yes', '--conf', cluster.conf])
     expect(released.code).toBe(0)
     expect(await backupEnd(cluster, 'items', {backup_id: 0, version_id: 'after'})).toMatchObject(completed)

@@ -1,7 +1,7 @@
 /**
  * A request to delete a block can reach a bucket long after its master has given up on it, or has died. By then a new backup
  * may have found that block present. So a deletion holds a fence: a lock under a lease of its own, for which backups of the
- * space wait. The deletion lifts the fence unless one of its requests went unanswered.
+ * space wait. The deletion lifts the fence unless a removal took so long that an attempt may have timed out.
  */
 import type {BackedUpSpace} from '../../backup/backup-layout.js'
 import {shellWord} from '../../entity/shell-word.js'
@@ -10,7 +10,7 @@ import type {Call, Dependencies} from '../dependencies.js'
 
 /** S3 accepts a signed request for 15 minutes, and the last retry of one is signed at most 6 minutes after the first. */
 const fenceSeconds = 21 * 60
-/** A removal that has taken so long may have had an attempt that timed out, here or in a proxy. */
+/** Below the timeouts of `S3Store` and of common proxies. */
 const doubtfulMs = 25_000
 const pollMs = 1_000
 const reason = `the check for an interrupted deletion: its request may still reach the bucket, for up to ${fenceSeconds / 60} minutes`

@@ -70,7 +70,9 @@ interface IndexChange extends Omit<Change, 'after'> {
 }
 
 const revertTimeoutMs = 10_000
-const revertPeriodMs = 3_000
+const periodMs = 3_000
+/** After a failed revert, unless a partition reports a leader first. */
+const retryMs = 15_000
 
 const binaryIsFixed =
   'an index BINARYIVF can not be added or removed, because it decides whether its field holds bits or floats; create another space'
@@ -90,10 +92,10 @@ export class Indexes {
   ) {
     this.rounds = new RepeatedRounds({
       dependencies,
-      notice: () => false,
+      notice: (changes) => changes.some(({parsed}) => parsed.kind === 'partition'),
       round: (call) => this.#revertAbandoned(call),
       onFailure: (error) => dependencies.log.warn('master.indexes.not-reverted', {error}),
-      pause: () => ({ms: revertPeriodMs, canEndEarly: false}),
+      pause: (result) => (result === null ? {ms: retryMs, canEndEarly: true} : {ms: periodMs, canEndEarly: false}),
     })
   }
 
