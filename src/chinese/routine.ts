@@ -61,7 +61,7 @@ export const routineChinese = {
   'balancing cannot go on': '均衡无法继续',
   'Leaders or replicas are uneven, and the masters have made no step for twelve times auto_balance_time, an hour by default. Remove the cause, or balance by hand.':
     'leader 或副本分布不均，而 master 在 auto_balance_time 的十二倍时间内（默认一小时）没有任何进展。请排除原因，或手动均衡。',
-  'a change of indexes that is under way, or that the masters are taking back': '正在进行或正由 master 撤回的索引变更',
+  'a change of indexes that is under way, or that the masters are reverting': '正在进行或正由 master 撤回的索引变更',
   'when an operator last transferred a leader; masters do not balance for a day after that':
     '运维人员上次转移主副本的时间；此后一天内 master 不做均衡',
   'rolling restart is unfinished': '滚动重启尚未完成',

@@ -190,17 +190,17 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   /** Sends each part until nothing of it is left. Behind an alias, a part stays with the space in which it began. */
   async #change(verb: 'update' | 'delete', parts: readonly object[]): Promise<void> {
     let hasActed = false
-    const inDoubt = (cause: unknown) => {
+    const fail = (cause: unknown) => {
       if (!hasActed || !(cause instanceof CodedError)) throw cause
       throw new CodedError(cause.errorName, `the ${verb} is incomplete: ${cause.detail}`, {outcome: 'unknown', cause})
     }
     for (const part of parts) {
       for (let {db_name, space_name} = this.#names; ; ) {
-        const answer = await this.#whole<Changed>(verb, {db_name, space_name, ...part}).catch(inDoubt)
+        const answer = await this.#whole<Changed>(verb, {db_name, space_name, ...part}).catch(fail)
         hasActed = true
         if (answer.more !== true) break
         // Each request begins with the first document again, so the next one would get no further.
-        if (verb === 'update' && answer.total === 0) inDoubt(new CodedError('TIMEOUT', 'raise timeoutMs'))
+        if (verb === 'update' && answer.total === 0) fail(new CodedError('TIMEOUT', 'raise timeoutMs'))
         ;({db_name = db_name, space_name = space_name} = answer)
       }
     }

@@ -29,6 +29,7 @@ export interface SpaceNames {
   readonly spaceName: string
 }
 
+/** In the answer of a delete or update that has left matching documents. The names are present if the request named an alias. */
 export type Unfinished = {readonly more: true; readonly db_name?: string | undefined; readonly space_name?: string}
 
 export class SpaceLookup {
@@ -67,7 +68,7 @@ export class SpaceLookup {
     return found
   }
 
-  /** What the answer of an unfinished write says. Behind an alias it names the space, so that the rest goes there even if the alias moves. */
+  /** Names the space behind an alias, so that the client can finish there even if the alias is moved. */
   unfinished({spaceName}: SpaceNames, {db_id, name}: Space): Unfinished {
     return spaceName === name ? {more: true} : {more: true, db_name: this.view.dbs.get(db_id)?.name, space_name: name}
   }

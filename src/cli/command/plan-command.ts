@@ -206,7 +206,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   }
 }
 
-/** A step that writes a new record of a partition has the time of planning in it. */
+/** The steps as text, for comparing plans. It omits `update_time`, which in a new record is the time of planning. */
 const timeless = (steps: Plan['steps']) => stringifyJson(steps).replace(/update_time\\*":\d+/g, '')
 
 type Planner = (snapshot: ClusterSnapshot) => Plan

@@ -10,7 +10,7 @@ import type {Call, Dependencies} from '../dependencies.js'
 
 /** S3 accepts a signed request for 15 minutes, and the last retry of one is signed at most 6 minutes after the first. */
 const fenceSeconds = 21 * 60
-/** Below the timeouts of `S3Store` and of common proxies. */
+/** A removal that takes this long keeps the fence. It is no longer than the timeouts of `S3Store`. */
 const doubtfulMs = 25_000
 const pollMs = 1_000
 const reason = `the check for an interrupted deletion: its request may still reach the bucket, for up to ${fenceSeconds / 60} minutes`
@@ -28,7 +28,7 @@ export class RemovalFence {
     this.#prefix = `${dependencies.repository.keys.lock('backup-deletion')}/${db}/${space}/`
   }
 
-  /** Is due before each removal. */
+  /** Takes or renews the fence. Call it before each removal. */
   async hold(options: CallOptions): Promise<void> {
     const {repository, clock} = this.dependencies
     const {store} = repository

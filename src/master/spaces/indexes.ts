@@ -59,19 +59,19 @@ interface Change {
   readonly remove: readonly IndexSpec[]
 }
 
-/** The intent of a change. */
+/** Stored in etcd before a change reaches any partition, so that any master can revert it. */
 interface IndexChange extends Omit<Change, 'after'> {
   readonly db_id: DbId
   readonly space_id: SpaceId
-  /** That of the master which makes the change. */
+  /** The lease of the master that makes the change. */
   readonly lease: LeaseId
-  /** Those that may have the change. */
+  /** The partitions that may have applied the change. */
   readonly partitions: readonly PartitionId[]
 }
 
 const revertTimeoutMs = 10_000
 const periodMs = 3_000
-/** After a failed revert, unless a partition reports a leader first. */
+/** The pause after a failed revert. A change of a partition's record, such as a new leader, ends it early. */
 const retryMs = 15_000
 
 const binaryIsFixed =
@@ -199,10 +199,8 @@ export class Indexes {
         putRecord(stored.key, after),
         left.length > 0 ? putRecord(key, {...intent, partitions: left}) : done,
       ]
-      return {
-        transaction: left.length > 0 && left.length === due.length ? null : {compare: [unchanged(stored)], then},
-        result,
-      }
+      const hasReachedNone = due.length > 0 && left.length === due.length
+      return {transaction: hasReachedNone ? null : {compare: [unchanged(stored)], then}, result}
     })
     requireValues(outcomes)
   }

@@ -45,7 +45,7 @@ const say = texts({
   'why.key.cordon': 'node {node} is cordoned: it gets no new replicas',
   'why.key.restart': 'the order and the progress of a rolling restart',
   'why.key.runningPlan': 'plan {id} is being applied; written under a lease of its command',
-  'why.key.indexChange': 'a change of indexes that is under way, or that the masters are taking back',
+  'why.key.indexChange': 'a change of indexes that is under way, or that the masters are reverting',
   'why.key.lastTransfer': 'when an operator last transferred a leader; masters do not balance for a day after that',
   'why.key.notice': 'what a master has done or cannot do, for doctor and the metrics',
   'why.key.mute': 'a muted finding of the doctor',

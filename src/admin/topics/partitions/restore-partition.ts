@@ -111,8 +111,8 @@ type Survivor = Pick<RunningReplica, 'node' | 'info'>
 
 /**
  * The replica that can lead alone: the most advanced one, on this node if one is given. Null if none has documents, not even in its
- * log. Errors: GUARD_FAILED if there are documents, and a majority may still serve them or no replica with them could lead. One whose
- * files were deleted while it was open has its documents until it is closed.
+ * log. Errors: GUARD_FAILED if a restart would open a closed replica, or if there are documents, and a majority may still serve them
+ * or no replica with them could lead. One whose files were deleted while it was open has its documents until it is closed.
  */
 export function survivor(
   snapshot: ClusterSnapshot,

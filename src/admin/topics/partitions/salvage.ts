@@ -57,7 +57,8 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
 function salvageOn(session: Session, partition: PartitionId, address: NodeAddress, loss: LogLoss) {
   const action = 'partitions salvage'
   const what = `partition ${partition} on node ${address.id} without ${lossText(loss)}`
-  const step = `open ${what}${loss.other === null ? '; the writes in them are lost' : `, which node ${loss.other} has`}`
+  const consequence = loss.other === null ? '; the writes in them are lost' : `, which node ${loss.other} has`
+  const step = `open ${what}${consequence}`
   const steps = [{step, subject: `partition ${partition}`, before: loss, isInWords: true}]
   const apply = async (writer: GuardedWriter) => {
     const nodes = await session.nodes({workMs: salvageMs})
