@@ -43,6 +43,9 @@ export class RouterRequests {
     private readonly options: RequestOptions & {readonly user?: string; readonly password?: string},
   ) {
     if (routers.length === 0) throw paramError('a client needs the URL of a router')
+    const wrong = routers.findIndex((url) => !/^https?:\/\/[^@?#]+$/i.test(url) || !URL.canParse(url))
+    if (wrong !== -1)
+      throw paramError(`Client: URL ${wrong + 1} must look like http://host:9001; user and password are options`)
     const {user, password, timeoutMs = timeoutMsDefault} = options
     if (!(Number.isFinite(timeoutMs) && timeoutMs > 0))
       throw paramError(`Client: timeoutMs is ${timeoutMs}, but takes a number of milliseconds above 0`)

@@ -317,3 +317,16 @@ test('the client stores, finds, reads and deletes documents of a real cluster', 
     await rm(directory, {recursive: true, force: true, maxRetries: 5})
   }
 })
+
+test.each([
+  'localhost:9001',
+  '',
+  'ftp://host',
+  'http://',
+  'http://root:secret@host',
+  'http://host:port',
+  'http://host?a',
+])('the URL "%s" is refused at once, without being shown', (url) => {
+  const detail = 'Client: URL 2 must look like http://host:9001; user and password are options'
+  expect(() => new Client(['http://localhost:9001/', url])).toThrow(expect.objectContaining({detail}))
+})
