@@ -1,4 +1,3 @@
-import {objectOrNull} from '../../src/admin/session/loose-json.js'
 import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {notify} from '../../src/cli/output/output.js'
@@ -44,12 +43,7 @@ Servers, routers, members and locks are not changed, and id sequences are never 
       const where = node === null ? '' : ` on node ${node}`
       notify(`after the restore, ${job} will ${does}: ${subject}${where}${isLastCopy ? ' (last copy)' : ''}`)
     }
-    const {keys} = await this.session.reading()
-    for (const {key, before, after} of prepared.changes) {
-      if (after !== null || before === null || keys.parse(key).kind !== 'space') continue
-      const name = objectOrNull(before.value)?.name ?? key
-      notify(`the file lacks the space ${name}, so after the restore no request reaches its documents`)
-    }
+    for (const warning of consequences.warnings) notify(warning)
     return this.change(prepared, changedView)
   }
 }

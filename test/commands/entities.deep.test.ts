@@ -119,6 +119,7 @@ describe('commands for entities', () => {
       ['clean_task', 'delete data', 'partition 1', true, true],
       ['clean_task', 'delete data', 'partition 2', true, true],
     ])
+    expect(body.warnings).toEqual([expect.stringContaining('the file lacks the space images')])
     expect(await rowsOf('space list', 'name')).toEqual([['images']])
     expect((await command(`meta restore ${before} -y`)).body.error?.hint).toContain('--force=online')
     const {stderr} = await runCli(['meta', 'restore', before, '-y', '--conf', cluster.conf])

@@ -1,0 +1,19 @@
+import {expect, test} from 'vitest'
+import {reverted} from '../../../src/admin/topics/meta/consequences.js'
+import {dbId, spaceId} from '../../../src/entity/ids.js'
+import {fixture, keys} from '../cluster-fixture.js'
+
+const {metadata: now} = fixture()
+
+test('a restore names the spaces and moves that it takes back', () => {
+  const {metadata: then} = fixture((cluster) => {
+    cluster.records.delete(keys.space(dbId(1), spaceId(1)))
+    cluster.editPartition(1, {replicas: [1, 2, 4]})
+    cluster.editPartition(2, {replicas: [3, 2, 1]})
+  })
+  expect([...reverted(now, then)]).toEqual([
+    'the file lacks the space img, so after the restore no request reaches its documents',
+    'partition 1 is on nodes 1, 2, 3, but the file has it on 1, 2, 4',
+  ])
+  expect([...reverted(now, now)]).toEqual([])
+})
