@@ -1,7 +1,8 @@
 /**
  * Forwards requests that a master answers: method, path, body and the client's credentials. The first master is chosen
- * at random, and the others are asked only if repeating the request is safe. The master that failed most recently
- * is asked last, because each request to a frozen one, or to one that does not reach etcd, waits for its timeout.
+ * at random, and the others are asked only if repeating the request is safe. A request to a frozen master, or to one
+ * that does not reach etcd, would wait for its timeout, so a probe precedes it if there are other masters. The master that
+ * failed most recently is asked last.
  *
  * A GET is repeated after any failure. Any other request is repeated only if it was certainly not sent, because
  * otherwise the first master may have carried it out.
@@ -45,6 +46,8 @@ export interface ProxiedRequest {
   readonly timeoutMs: number
 }
 
+const probe = {method: 'GET', authorization: undefined, body: new Uint8Array(), timeoutMs: 1_000} as const
+
 export class MasterProxy {
   readonly #stopping = new AbortController()
   #lastFailed: MasterConfig | null = null
@@ -63,8 +66,8 @@ export class MasterProxy {
   async forward(request: ProxiedRequest): Promise<ProxiedAnswer> {
     const failures: string[] = []
     let sent = false
-    for (const entry of this.#inOrderOfAsking()) {
-      const master = `${entry.address}:${entry.api_port}`
+    for (const entry of await this.#inOrderOfAsking()) {
+      const master = hostOf(entry)
       try {
         const answer = await this.send(`http://${master}${request.url}`, this.#call(request))
         if (answer.status >= 400 && Buffer.from(answer.body).includes(etcdUnreachable)) this.#lastFailed = entry
@@ -102,7 +105,7 @@ export class MasterProxy {
     throw new CodedError(refused ? 'CONFIG_ERROR' : 'SERVICE_UNAVAILABLE', detail, {retryable: !refused})
   }
 
-  #call({method, authorization, requestId, body, timeoutMs}: ProxiedRequest): ProxiedCall {
+  #call({method, authorization, requestId, body, timeoutMs}: Omit<ProxiedRequest, 'url'>): ProxiedCall {
     return {
       method,
       headers: {
@@ -116,13 +119,21 @@ export class MasterProxy {
     }
   }
 
-  #inOrderOfAsking(): readonly MasterConfig[] {
+  async #inOrderOfAsking(): Promise<readonly MasterConfig[]> {
     const first = this.env.random.below(Math.max(1, this.masters.length))
     const rotated = [...this.masters.slice(first), ...this.masters.slice(0, first)]
-    return rotated.sort((a, b) => Number(a === this.#lastFailed) - Number(b === this.#lastFailed))
+    const order = rotated.sort((a, b) => Number(a === this.#lastFailed) - Number(b === this.#lastFailed))
+    for (const entry of order.length > 1 ? order : []) {
+      const answer = await this.send(`http://${hostOf(entry)}/?probe`, this.#call(probe)).catch(() => null)
+      if (answer !== null && !Buffer.from(answer.body).includes('"cut_off":true'))
+        return [...new Set([entry, ...order])]
+      this.#lastFailed = entry
+    }
+    return order
   }
 }
 
+const hostOf = ({address, api_port}: MasterConfig) => `${address}:${api_port}`
 const emptyObject = new TextEncoder().encode('{}')
 
 type MasterEnvelope = {code?: number; msg?: string; data?: unknown}

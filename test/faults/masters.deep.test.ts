@@ -1,5 +1,6 @@
-import {afterAll, beforeAll, expect} from 'vitest'
+import {afterAll, beforeAll, expect, onTestFinished} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
+import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {Operator} from './operator.js'
 
@@ -20,6 +21,16 @@ describe('three masters', () => {
     expect((await operator.run('health', '--wait', 'ok', '--timeout', '1s')).code).toBe(124)
     expect((await operator.run('doctor', 'VC150')).stdout).toMatch(/vearchctl node start ps --conf /)
     expect((await operator.run('node', 'show', 'm1')).stdout).toMatch(/^master +m1 at .*\nstate +up\n/)
+  })
+
+  test('of which one is frozen take every change that is sent through a router', async () => {
+    const frozen = cluster.masters[2]?.process
+    frozen?.signal('SIGSTOP')
+    onTestFinished(() => frozen?.signal('SIGCONT'))
+    // If it led etcd, the others first hold an election.
+    await until('etcd has a leader', async () => (await cluster.request('GET', '/dbs')).body.code === 0)
+    for (let db = 0; db < 12; db++) await cluster.ask('POST', `/dbs/db${db}`)
+    expect(await cluster.ask('GET', '/dbs')).toHaveLength(12)
   })
 
   test('of which two are killed have lost their majority, until they are started again', async () => {

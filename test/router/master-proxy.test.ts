@@ -9,7 +9,7 @@ import {MasterProxy, type ProxiedRequest} from '../../src/router/master-proxy.js
 import {startLostHost} from '../harness/lost-host.js'
 import {testConfig, testEnv} from '../ps/fixtures.js'
 
-type Behaviour = 'answer' | 'hang' | 'cut' | 'lack etcd'
+type Behaviour = 'answer' | 'hang' | 'cut' | 'lack etcd' | 'freeze' | 'say cut off'
 
 class TestMaster {
   readonly seen: string[] = []
@@ -18,6 +18,11 @@ class TestMaster {
 
   constructor() {
     this.#server = createServer(async (request, response) => {
+      if (request.url === '/?probe') {
+        if (this.behaviour === 'say cut off') response.end('{"code":0,"data":{"cut_off":true}}')
+        else if (this.behaviour !== 'freeze') response.end('{"code":0,"data":{}}')
+        return
+      }
       let body = ''
       for await (const chunk of request) body += chunk
       this.seen.push(`${request.method} ${request.url} ${request.headers.authorization} ${body}`)
@@ -102,6 +107,15 @@ describe('a request for a master', () => {
     expect((await proxy.forward(request('POST'))).status).toBe(404)
     expect((await proxy.forward(request('POST'))).status).toBe(422)
   })
+
+  test.each(['freeze', 'say cut off'] as const)(
+    'is not sent to a master that fails the probe: %s',
+    async (behaviour) => {
+      const [first, second] = [await started(behaviour), await started()]
+      expect((await proxyTo(first.config, second.config).forward(request('POST'))).status).toBe(422)
+      expect([first.master.seen.length, second.master.seen.length]).toEqual([0, 1])
+    },
+  )
 
   test('is sent to the next master after the connect timeout if the first one drops packets', async () => {
     const {master, config} = await started()
