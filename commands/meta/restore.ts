@@ -43,7 +43,7 @@ Servers, routers, members and locks are not changed, and id sequences are never 
       const where = node === null ? '' : ` on node ${node}`
       notify(`after the restore, ${job} will ${does}: ${subject}${where}${isLastCopy ? ' (last copy)' : ''}`)
     }
-    for (const warning of consequences.warnings) notify(warning)
+    for (const warning of consequences.warnings) notify(`${warning}`)
     return this.change(prepared, changedView)
   }
 }

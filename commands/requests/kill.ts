@@ -1,5 +1,4 @@
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {runningView} from '../../src/cli/views/request-view.js'
 
@@ -11,10 +10,7 @@ export default class RequestsKill extends BaseCommand<typeof RequestsKill> {
   static override args = {id: string({description: 'id from vearchctl requests list', required: true})}
 
   async run() {
-    const {prepareKill, killRequest} = await import('../../src/admin/topics/requests/kill-request.js')
-    const {id} = this.args
-    return this.carryOut(await prepareKill(this.session, id), async (writer) =>
-      shown(await killRequest(this.session, writer, id), runningView),
-    )
+    const {prepareKill} = await import('../../src/admin/topics/requests/kill-request.js')
+    return this.change(await prepareKill(this.session, this.args.id), runningView)
   }
 }

@@ -132,11 +132,6 @@ export class EtcdMaintenance {
     await this.#all.once(options, (etcd, limits) => etcd.cluster.memberRemove({ID: id}, limits))
   }
 
-  async clusterIdOf(endpoint: string, options?: CallOptions): Promise<string> {
-    const {header} = await this.#of(endpoint).repeatable(options, (etcd, limits) => etcd.maintenance.status(limits))
-    return header.cluster_id
-  }
-
   /** The status of this endpoint itself, not of any member that answers. */
   async statusOf(endpoint: string, options?: CallOptions): Promise<EtcdEndpointStatus> {
     const status = await this.#of(endpoint).repeatable(options, (etcd, limits) => etcd.maintenance.status(limits))

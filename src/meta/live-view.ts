@@ -53,7 +53,6 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
   readonly #dbIdByName = new Map<string, DbId>()
   readonly #spaceIdByName = new Map<string, SpaceId>()
   readonly #listeners = new Set<(changes: readonly ViewChange[]) => void>()
-  readonly #waiters = new Set<{readonly revision: number; readonly wake: () => void}>()
   readonly #stopping = new AbortController()
   #running: Promise<void> | null = null
 
@@ -103,19 +102,18 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
     const ends = [this.#stopping.signal, ...(signal === undefined ? [] : [signal])]
     await new Promise<void>((resolve, reject) => {
       const leave = () => {
-        this.#waiters.delete(waiter)
+        stopListening()
         for (const end of ends) end.removeEventListener('abort', abandon)
       }
       const abandon = () => {
         leave()
         reject(new CodedError('CANCELED', `the metadata of revision ${revision} did not arrive in time`))
       }
-      const wake = () => {
+      const stopListening = this.onChange(() => {
+        if (this.#revision < revision) return
         leave()
         resolve()
-      }
-      const waiter = {revision, wake}
-      this.#waiters.add(waiter)
+      })
       for (const end of ends) end.addEventListener('abort', abandon, {once: true})
       if (ends.some((end) => end.aborted)) abandon()
     })
@@ -138,9 +136,6 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
       }
     }
     this.#revision = Math.max(this.#revision, message.revision)
-    for (const waiter of this.#waiters) {
-      if (waiter.revision <= this.#revision) waiter.wake()
-    }
     for (const listener of this.#listeners) listener(changes)
   }
 

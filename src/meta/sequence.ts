@@ -3,26 +3,17 @@
  * is 1.
  *
  * An id is never allocated twice. Ids may be skipped: if the outcome of a transaction is unknown, the ids that it may
- * have taken stay unused, and later ones are taken instead. Callers in one process share a transaction, and the last
- * value is remembered, so an allocation without conflicts takes one round trip.
+ * have taken stay unused, and later ones are taken instead.
  */
 import {type Failpoints, noFailpoints} from '../env/failpoints.js'
+import {orAborted} from '../env/tasks/or-aborted.js'
 import {assert} from '../errors/assert.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {CallOptions, KeyValue, MetaStore} from './store.js'
 
-const callersPerTransactionMax = 1_000
 /** Each conflict means that another process has got its ids. */
 const conflictsMax = 1_000
 const unknownOutcomesMax = 3
-
-interface Caller {
-  readonly count: number
-  readonly above: number
-  readonly signal: AbortSignal | undefined
-  readonly resolve: (first: number) => void
-  readonly reject: (reason: unknown) => void
-}
 
 interface Position {
   readonly last: number
@@ -30,9 +21,7 @@ interface Position {
 }
 
 export class Sequence {
-  readonly #waiting: Caller[] = []
   #known: Position | null = null
-  #busy = false
 
   constructor(
     readonly store: MetaStore,
@@ -48,35 +37,9 @@ export class Sequence {
     assert(Number.isSafeInteger(count) && count > 0, 'at least one id is asked for')
     const cancelled = () => new CodedError('CANCELED', 'the allocation was cancelled', {cause: signal?.reason})
     if (signal?.aborted) return Promise.reject(cancelled())
-    let abandon = () => {}
-    const first = new Promise<number>((resolve, reject) => {
-      abandon = () => reject(cancelled())
-      this.#waiting.push({count, above, signal, resolve, reject})
+    return orAborted(this.#take(count, above), signal).catch((thrown) => {
+      throw signal?.aborted ? cancelled() : thrown
     })
-    signal?.addEventListener('abort', abandon, {once: true})
-    if (!this.#busy) void this.#serve()
-    return first.finally(() => signal?.removeEventListener('abort', abandon))
-  }
-
-  async #serve(): Promise<void> {
-    this.#busy = true
-    while (this.#waiting.length > 0) {
-      const callers = this.#waiting.splice(0, callersPerTransactionMax).filter(({signal}) => !signal?.aborted)
-      if (callers.length === 0) continue
-      try {
-        let next = await this.#take(
-          callers.reduce((sum, {count}) => sum + count, 0),
-          Math.max(...callers.map(({above}) => above)),
-        )
-        for (const {count, resolve} of callers) {
-          resolve(next)
-          next += count
-        }
-      } catch (thrown) {
-        for (const {reject} of callers) reject(thrown)
-      }
-    }
-    this.#busy = false
   }
 
   /** Takes `count` ids and returns the first of them. */

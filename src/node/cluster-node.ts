@@ -49,7 +49,7 @@ import {
 } from './roles.js'
 import {type NodeStep, StartStack} from './start-stack.js'
 import {type NodeWait, StartWaits} from './start-waits.js'
-import {TlsRenewal} from './tls-renewal.js'
+import {renewTls} from './tls-renewal.js'
 
 export type {NodeStep} from './start-stack.js'
 export type {NodeWait} from './start-waits.js'
@@ -113,9 +113,12 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     const master = roles.includes('master') ? ownMaster(config, masterName, isLocalAddress) : null
     const tls = config.tls === null ? undefined : await nodeTls(env.disk, config.tls)
     if (tls !== undefined && config.tls !== null) {
-      const renewal = new TlsRenewal(env, config.tls, tls)
-      renewal.start()
-      stack.push('tls', () => renewal.stop())
+      const stopping = new AbortController()
+      const renewing = renewTls(env, config.tls, tls, stopping.signal)
+      stack.push('tls', () => {
+        stopping.abort()
+        return renewing
+      })
     }
     await assertPortsFree(env.network, listenHost(config), httpPorts(config, roles, master))
     const monitoring = new Monitoring(env, config)

@@ -18,6 +18,7 @@
  */
 
 import {type ChildProcess, spawn} from 'node:child_process'
+import {once} from 'node:events'
 import {createServer} from 'node:net'
 import {dirname, join} from 'node:path'
 import {createInterface} from 'node:readline'
@@ -348,25 +349,15 @@ function exited(child: ChildProcess): Promise<string> {
   })
 }
 
-function checkPort({name, bindHost}: EtcdSpec, configKey: string, port: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const server = createServer()
-    server.once('error', ({code, message}: NodeJS.ErrnoException) => {
-      const what = `${configKey} = ${port} of [[masters]] ${JSON.stringify(name)}`
-      if (code === 'EADDRINUSE') {
-        const hint = sentence`to find the process that uses it: ss -ltnp 'sport = :${port}'`
-        reject(
-          new CodedError('PORT_TAKEN', sentence`${what} is already in use on ${bindHost}`, {
-            hint,
-            facts: {port, key: configKey},
-          }),
-        )
-      } else {
-        reject(new CodedError('CONFIG_ERROR', `${what}: cannot listen on ${bindHost}: ${message}`))
-      }
-    })
-    server.listen(port, bindHost, () => server.close(() => resolve()))
+async function checkPort({name, bindHost}: EtcdSpec, key: string, port: number): Promise<void> {
+  const server = createServer().listen(port, bindHost)
+  await once(server, 'listening').catch(({code, message}: NodeJS.ErrnoException) => {
+    const what = `${key} = ${port} of [[masters]] ${JSON.stringify(name)}`
+    if (code !== 'EADDRINUSE') throw new CodedError('CONFIG_ERROR', `${what}: cannot listen on ${bindHost}: ${message}`)
+    const hint = sentence`to find the process that uses it: ss -ltnp 'sport = :${port}'`
+    throw new CodedError('PORT_TAKEN', sentence`${what} is already in use on ${bindHost}`, {hint, facts: {port, key}})
   })
+  await once(server.close(), 'close')
 }
 
 type Level = 'debug' | 'info' | 'warn' | 'error'

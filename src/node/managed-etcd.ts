@@ -109,7 +109,7 @@ export class ManagedEtcd {
     const {config, env} = this.node
     if (config.masters.length === 1) return
     const etcd = new EtcdMaintenance(await etcdAccess(env.disk, config), {...env, log: silentLog})
-    const idOf = (endpoint: string) => etcd.clusterIdOf(endpoint, {timeoutMs: clusterIdMs}).catch(() => null)
+    const idOf = async (at: string) => (await etcd.statusOf(at, {timeoutMs: clusterIdMs}).catch(() => null))?.cluster
     const [own, ...ids] = await Promise.all([this.endpoint, ...etcd.endpoints].map(idOf))
     etcd.close()
     const foreign = etcd.endpoints.filter((_, at) => own && ids[at] && ids[at] !== own)

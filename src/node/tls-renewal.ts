@@ -12,49 +12,28 @@ import {tlsCertificates} from './node-tls.js'
 
 const periodMs = 5_000
 
-export class TlsRenewal {
-  readonly #stopping = new AbortController()
-  #running: Promise<void> | null = null
-
-  constructor(
-    private readonly env: Pick<Env, 'clock' | 'disk' | 'log'>,
-    private readonly config: TlsConfig,
-    private readonly tls: Tls,
-  ) {}
-
-  start(): void {
-    this.#running ??= this.#run()
-  }
-
-  async stop(): Promise<void> {
-    this.#stopping.abort()
-    await this.#running
-  }
-
-  async #run(): Promise<void> {
-    const {clock, disk, log} = this.env
-    const {signal} = this.#stopping
-    let known: string | null = null
-    let knownCa: Uint8Array | null = null
-    while (!signal.aborted) {
-      try {
-        const certificates = await tlsCertificates(disk, this.config)
-        const {cert, key, ca} = certificates
-        const found = createHash('sha256').update(cert).update(key).update(ca).digest('hex')
-        if (known !== null && found !== known) {
-          this.tls.renew(certificates)
-          log.info('tls.renewed', {certificate: this.config.cert_file})
-        }
-        if (knownCa !== null && Buffer.compare(ca, knownCa) !== 0)
-          log.warn('tls.authority.changed', {
-            hint: 'restart this node: etcd and its clients read ca_file only at their start',
-          })
-        known = found
-        knownCa = ca
-      } catch (thrown) {
-        log.warn('tls.not-renewed', {error: (thrown as Error).message})
+/** Runs until the signal is aborted. */
+export async function renewTls({clock, disk, log}: Env, config: TlsConfig, tls: Tls, signal: AbortSignal) {
+  let known: string | null = null
+  let knownCa: Uint8Array | null = null
+  while (!signal.aborted) {
+    try {
+      const certificates = await tlsCertificates(disk, config)
+      const {cert, key, ca} = certificates
+      const found = createHash('sha256').update(cert).update(key).update(ca).digest('hex')
+      if (known !== null && found !== known) {
+        tls.renew(certificates)
+        log.info('tls.renewed', {certificate: config.cert_file})
       }
-      await clock.sleep(periodMs, signal).catch(() => {})
+      if (knownCa !== null && Buffer.compare(ca, knownCa) !== 0)
+        log.warn('tls.authority.changed', {
+          hint: 'restart this node: etcd and its clients read ca_file only at their start',
+        })
+      known = found
+      knownCa = ca
+    } catch (thrown) {
+      log.warn('tls.not-renewed', {error: (thrown as Error).message})
     }
+    await clock.sleep(periodMs, signal).catch(() => {})
   }
 }

@@ -20,10 +20,11 @@ import {findingText} from '../diagnosis/finding.js'
 import type {Message} from '../messages/message.js'
 import {requireCapability} from '../session/product/capabilities.js'
 import {productOf} from '../session/product/product.js'
+import {recordAt} from '../session/records/metadata-reader.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {changedPartition, type Plan, type Step} from './plan.js'
 import {hasBegunNext, type PlanHistory, type PlanJournal, type UndatedPlanEvent} from './plan-journal.js'
-import {isDone, type StaleKey, staleKeys, unmet} from './progress.js'
+import {isDone, unmet} from './progress.js'
 
 /**
  * Executes the steps of a plan: by requests to a master, which completes them even if this process ends, and by guarded
@@ -125,33 +126,24 @@ export function firstCondition(history: PlanHistory): number {
 }
 
 /** `changes` describes the preconditions that do not hold any more. */
-export function stalePlan(
-  {plan, done}: PlanHistory,
-  changes: readonly string[],
-  facts: {readonly stale?: readonly StaleKey[]} = {},
-): CodedError {
-  return new CodedError(
-    'GUARD_FAILED',
-    sentence`the cluster has changed since plan ${plan.id} was made: ${changes.join('; ')}`,
-    {
-      hint:
-        done === 0
-          ? sentence`nothing was done; make a new plan: vearchctl ${plan.action}`
-          : sentence`only ${done} of ${plan.steps.length} steps were done; make a new plan: vearchctl ${plan.action}`,
-      facts,
-    },
-  )
+export function stalePlan({plan, done}: PlanHistory, changes: readonly string[]): CodedError {
+  const detail = sentence`the cluster has changed since plan ${plan.id} was made: ${changes.join('; ')}`
+  const hint =
+    done === 0
+      ? sentence`nothing was done; make a new plan: vearchctl ${plan.action}`
+      : sentence`only ${done} of ${plan.steps.length} steps were done; make a new plan: vearchctl ${plan.action}`
+  return new CodedError('GUARD_FAILED', detail, {hint})
 }
 
 function refuseStale(history: PlanHistory, {metadata}: ClusterSnapshot, harmless?: ReadonlyMap<string, number>): void {
   const {plan} = history
   refuseOtherCluster(plan, metadata.keys.cluster)
-  const stale = staleKeys(plan, metadata, firstCondition(history)).filter(({key, now}) => harmless?.get(key) !== now)
-  if (stale.length === 0) return
-  const changes = stale.map(
-    ({key, modRevision, now}) => `${key} was at revision ${modRevision}, now ${now === 0 ? 'deleted' : `at ${now}`}`,
-  )
-  throw stalePlan(history, changes, {stale})
+  const changes = plan.preconditions.flatMap(({step, key, modRevision}) => {
+    const now = recordAt(metadata, key)?.modRevision ?? 0
+    if (step < firstCondition(history) || now === modRevision || now === harmless?.get(key)) return []
+    return `${key} was at revision ${modRevision}, now ${now === 0 ? 'deleted' : `at ${now}`}`
+  })
+  if (changes.length > 0) throw stalePlan(history, changes)
 }
 
 class PlanRun {

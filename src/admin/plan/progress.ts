@@ -9,10 +9,10 @@ import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {subjectText} from '../diagnosis/finding.js'
 import {type Message, texts} from '../messages/message.js'
 import type {Metadata} from '../session/records/metadata.js'
-import {asWritten, recordAt} from '../session/records/metadata-reader.js'
+import {asWritten} from '../session/records/metadata-reader.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {Placements} from './placements.js'
-import type {Plan, Precondition, Step, Verify} from './plan.js'
+import type {Plan, Step, Verify} from './plan.js'
 import {decodedText, recordTextAt} from './record-text.js'
 
 const say = texts({
@@ -23,19 +23,6 @@ const say = texts({
   'verify.cured': '{code} still reports {subject}',
   'verify.record': '{key} does not have the value that the plan wrote',
 })
-
-export interface StaleKey extends Precondition {
-  /** 0 if the key does not exist any more. */
-  readonly now: number
-}
-
-/** Checks only keys that the plan first touches at `fromStep` or later. */
-export function staleKeys({preconditions}: Plan, metadata: Metadata, fromStep: number): StaleKey[] {
-  return preconditions
-    .filter(({step}) => step >= fromStep)
-    .map((condition) => ({...condition, now: recordAt(metadata, condition.key)?.modRevision ?? 0}))
-    .filter(({modRevision, now}) => modRevision !== now)
-}
 
 export function isDone(step: Step, snapshot: ClusterSnapshot): boolean {
   if (step.do === 'forgetNode') return !snapshot.metadata.failServers.has(step.node)

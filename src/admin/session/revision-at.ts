@@ -62,7 +62,11 @@ function isWithoutHistory(thrown: unknown): boolean {
 }
 
 /** Binary search for the revision before the first one for which `holds` is true; at least `least`. */
-async function lastBefore(least: number, most: number, holds: (revision: number) => Promise<boolean>): Promise<number> {
+export async function lastBefore(
+  least: number,
+  most: number,
+  holds: (revision: number) => Promise<boolean>,
+): Promise<number> {
   let [low, high] = [least, most]
   while (low < high) {
     const middle = Math.ceil((low + high) / 2)

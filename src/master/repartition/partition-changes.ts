@@ -6,8 +6,7 @@
  * A range is dropped in one transaction: its partitions leave the space and enter a deletion record or, without a
  * grace period, its removal record.
  */
-import {type PartitionId, partitionId} from '../../entity/ids.js'
-import type {Partition} from '../../entity/partition.js'
+import type {PartitionId} from '../../entity/ids.js'
 import {partitionChangeUnderWay, withPartitions} from '../../entity/partition-change.js'
 import {inOrder, newRangesFault, partitionsTotalMax, rangeParts} from '../../entity/partition-rule.js'
 import type {PartitionChange, PartitionRange, PartitionRule, Space} from '../../entity/space.js'
@@ -21,7 +20,7 @@ import {type Call, type Dependencies, findDb, findSpace, requireCreated, wallSec
 import {nextIds} from '../sequences.js'
 import {type Ability, requireAbility, serversOf} from '../servers/server-abilities.js'
 import type {Deletions} from '../spaces/deleted/deletions.js'
-import {assignNodes, liveCandidates} from '../spaces/new-partitions.js'
+import {liveCandidates, newPartitions} from '../spaces/new-partitions.js'
 import type {AntiAffinity} from '../spaces/placement.js'
 import type {SpaceRemoval} from '../spaces/space-removal.js'
 
@@ -200,29 +199,13 @@ export class PartitionChanges {
     call: Call,
   ): Promise<Amendment<Space>> {
     const {dependencies} = this
-    const {replica_num, resource_name, id: space_id, db_id, version} = stored.value
+    const {replica_num, resource_name, id: space_id, version} = stored.value
     const {value: db} = await findDb(dependencies, dbName, call)
     const {servers, held} = await liveCandidates(dependencies, db, stored.value, call)
     const ids = await nextIds(dependencies, 'partition', {count: names.length, held}, call)
     await dependencies.view.whenAtLeast(stored.modRevision, call.signal)
-    const nodes = assignNodes(dependencies, db, servers, {
-      partitions: names.length,
-      replica_num,
-      resource_name,
-      rotation: ids.first - 1,
-      antiAffinity: this.antiAffinity,
-    })
-    const made = names.map(
-      (name, position): Partition => ({
-        id: partitionId(ids.first + position),
-        name,
-        space_id,
-        db_id,
-        partition_slot: 0,
-        replicas: nodes[position] ?? [],
-        resourceExhausted: false,
-      }),
-    )
+    const wanted = {replica_num, resource_name, space_id, names, firstId: ids.first, antiAffinity: this.antiAffinity}
+    const made = newPartitions(dependencies, db, servers, wanted)
     // A server of an earlier version would take writes for a replaced partition, or copy documents to the wrong range.
     const involved = serversOf({partitions: [...stored.value.partitions, ...made]})
     await requireAbility(dependencies, involved, {needs, action: 'change partitions'}, call)

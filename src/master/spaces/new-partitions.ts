@@ -1,6 +1,7 @@
 /** Chooses servers for new partitions, of a new space or of one that exists. */
 import type {Db} from '../../entity/db.js'
-import type {NodeId} from '../../entity/ids.js'
+import {partitionId, type SpaceId} from '../../entity/ids.js'
+import type {Partition} from '../../entity/partition.js'
 import type {Server} from '../../entity/server.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {HighestIds} from '../../meta/highest-ids.js'
@@ -33,18 +34,35 @@ export async function liveCandidates(
   return {servers, held}
 }
 
-/** Returns the nodes of each partition, by the load that the view shows. Throws MASTER_PS_NOT_ENOUGH_SELECT. */
-export function assignNodes(
-  {view}: Dependencies,
-  db: Db,
-  servers: readonly Server[],
-  wanted: Wanted & {readonly partitions: number; readonly rotation: number; readonly antiAffinity: AntiAffinity},
-): readonly (readonly NodeId[])[] {
-  const {partitions, replica_num: replicas, rotation, antiAffinity} = wanted
-  const pool = eligibilityIn(view, db, wanted.resource_name)
-  const placement = place(servers, replicasPerServer(view), {...pool, partitions, replicas, antiAffinity, rotation})
+interface NewPartitions extends Wanted {
+  readonly space_id: SpaceId
+  readonly names: readonly string[]
+  readonly firstId: number
+  /** The first slot of each partition; 0 if absent. */
+  readonly slots?: readonly number[]
+  readonly antiAffinity: AntiAffinity
+}
+
+/** Places the replicas by the load that the view shows. Throws MASTER_PS_NOT_ENOUGH_SELECT. */
+export function newPartitions({view}: Dependencies, db: Db, servers: readonly Server[], wanted: NewPartitions) {
+  const {space_id, names, firstId, slots, replica_num: replicas, antiAffinity} = wanted
+  const shape = {partitions: names.length, replicas, antiAffinity, rotation: firstId - 1}
+  const placement = place(servers, replicasPerServer(view), {
+    ...eligibilityIn(view, db, wanted.resource_name),
+    ...shape,
+  })
   if (!placement.placed) throw notEnough(wanted, placement.available, placement.reason)
-  return placement.assignment
+  return names.map(
+    (name, position): Partition => ({
+      id: partitionId(firstId + position),
+      name,
+      space_id,
+      db_id: db.id,
+      partition_slot: slots?.[position] ?? 0,
+      replicas: placement.assignment[position] ?? [],
+      resourceExhausted: false,
+    }),
+  )
 }
 
 function notEnough({replica_num: needed}: Wanted, available: number, reason?: string): CodedError {

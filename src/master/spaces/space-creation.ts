@@ -14,10 +14,9 @@
  */
 import {Buffer} from 'node:buffer'
 import type {Db} from '../../entity/db.js'
-import {type NodeId, partitionId, spaceId} from '../../entity/ids.js'
-import type {Partition} from '../../entity/partition.js'
+import {type NodeId, spaceId} from '../../entity/ids.js'
 import {slotBounds} from '../../entity/slot.js'
-import type {Space, SpaceConfig, SpaceIdentity} from '../../entity/space.js'
+import type {Space, SpaceConfig} from '../../entity/space.js'
 import {
   planSpace,
   refreshIntervalMsDefault,
@@ -36,7 +35,7 @@ import {nextIds} from '../sequences.js'
 import {callServer, firstFailure, onEach} from '../servers/partition-servers.js'
 import {requireServersFor} from '../servers/server-abilities.js'
 import type {Claim, MasterSession} from '../session.js'
-import {assignNodes, type LiveCandidates, liveCandidates} from './new-partitions.js'
+import {type LiveCandidates, liveCandidates, newPartitions} from './new-partitions.js'
 import type {AntiAffinity} from './placement.js'
 import {claimValue, type SpaceRemoval} from './space-removal.js'
 
@@ -129,15 +128,18 @@ export class SpaceCreation {
     // Every other creation has changed the db's record or the sequences, so after this wait the view has all their names and their load.
     await view.whenAtLeast(db.modRevision, signal)
     await this.#requireFreeName(db.value, plan.name, {signal})
-    const assignment = assignNodes(this.dependencies, db.value, servers, {
-      partitions: count,
-      replica_num: plan.replica_num,
-      resource_name: plan.resource_name,
-      rotation: partitionIds.first - 1,
+    const {partitionNames: names, ...described} = plan
+    const id = spaceId(spaceIds.first)
+    const partitions = newPartitions(this.dependencies, db.value, servers, {
+      ...described,
+      space_id: id,
+      names,
+      firstId: partitionIds.first,
+      slots: slots ?? slotBounds(count),
       antiAffinity: this.limits.antiAffinity,
     })
-    const identity = {id: spaceId(spaceIds.first), uuid: Buffer.from(random.bytes(uuidBytes)).toString('hex')}
-    const space = reservedSpace(plan, db.value, identity, partitionIds.first, assignment, slots ?? slotBounds(count))
+    const uuid = Buffer.from(random.bytes(uuidBytes)).toString('hex')
+    const space: Space = {id, ...described, uuid, version: 1, db_id: db.value.id, enabled: false, partitions}
     return {
       transaction: {
         compare: [unchanged(db), ...spaceIds.compare, ...partitionIds.compare, absent(claim.key)],
@@ -218,29 +220,6 @@ export class SpaceCreation {
       throw new CodedError('INTERNAL_ERROR', `space:[${space.name}] was removed while it was being created`)
     return space
   }
-}
-
-function reservedSpace(
-  plan: SpacePlan,
-  db: Db,
-  {id, uuid}: Required<SpaceIdentity>,
-  firstPartition: number,
-  assignment: readonly (readonly NodeId[])[],
-  bounds: readonly number[],
-): Space {
-  const {partitionNames, ...described} = plan
-  const partitions = partitionNames.map(
-    (name, position): Partition => ({
-      id: partitionId(firstPartition + position),
-      name,
-      space_id: id,
-      db_id: db.id,
-      partition_slot: bounds[position] ?? 0,
-      replicas: assignment[position] ?? [],
-      resourceExhausted: false,
-    }),
-  )
-  return {id, ...described, uuid, version: 1, db_id: db.id, enabled: false, partitions}
 }
 
 function isUnknown(thrown: unknown): boolean {

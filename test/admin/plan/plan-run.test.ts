@@ -110,7 +110,7 @@ test('a paused plan is refused if a record of a remaining step has changed, and 
   const later = {...snapshot, metadata: {...snapshot.metadata, partitions}}
   await expect(prepare(later, run.disk).apply(drain())).rejects.toMatchObject({
     // Partition 1 is not stale, because the plan itself has changed it.
-    facts: {stale: [{key: keys.partition(partitionId(2))}]},
+    detail: expect.stringMatching(`made: ${keys.partition(partitionId(2))} was at revision \\d+, now at 95$`),
     hint: expect.stringContaining('1 of 2 steps'),
   })
 })

@@ -1,5 +1,5 @@
 import {percent, texts} from '../../messages/message.js'
-import {isQuotaReached, storeErrors, storeUse} from '../../snapshot/states/conditions.js'
+import {isQuotaReached, storeErrors} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, ofCluster, ofMaster} from '../finding.js'
 import {hasExternalStore} from '../store-fault.js'
 
@@ -17,6 +17,8 @@ const say = texts({
   'health.storeNearlyFull': 'etcd uses {used} of its quota; when it is full, metadata cannot be changed',
 })
 
+/** The limit that Vearch and this program set for an etcd that they run. */
+const quotaBytesDefault = 8_589_934_592
 const warnFrom = 0.5
 const criticalFrom = 0.8
 /**
@@ -50,9 +52,9 @@ export const vc125 = doctorCheck({
         next: `vearchctl master etcd ${isSilent ? 'status' : isFull ? 'compact --reclaim' : 'alarm'}`,
       }
     }
-    const use = storeUse(snapshot)
-    if (use === null) return
-    const {usedBytes: bytes, quotaBytes, share} = use
+    if (!snapshot.store.answered) return
+    const {dbBytes: bytes, quotaBytes = quotaBytesDefault} = snapshot.store.value
+    const share = bytes / quotaBytes
     const {bytes: live} = snapshot.metadata
     const says = [evidence(snapshot.store.source, {dbSize: bytes, live, quota: quotaBytes})]
     if (share >= warnFrom) {

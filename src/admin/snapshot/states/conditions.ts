@@ -69,22 +69,6 @@ export function missingRoot({metadata, store, config, masters}: AccountSources):
   return settings?.skip_auth === false || isRefused ? key : null
 }
 
-/** The limit that Vearch and this program set for an etcd that they run. */
-const quotaBytesDefault = 8_589_934_592
-
-export interface StoreUse {
-  readonly usedBytes: number
-  readonly quotaBytes: number
-  readonly share: number
-}
-
-/** Null if the store did not answer. */
-export function storeUse({store}: Pick<ClusterSnapshot, 'store'>): StoreUse | null {
-  if (!store.answered) return null
-  const {dbBytes: usedBytes, quotaBytes = quotaBytesDefault} = store.value
-  return {usedBytes, quotaBytes, share: usedBytes / quotaBytes}
-}
-
 export interface StoreErrors {
   /** The id of an etcd member, or the endpoint that answered. */
   readonly member: string

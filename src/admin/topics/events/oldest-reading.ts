@@ -1,5 +1,6 @@
 import {tolerating} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
+import {lastBefore} from '../../session/revision-at.js'
 import type {Session} from '../../session/session.js'
 
 /**
@@ -10,17 +11,11 @@ export async function oldestReading(
   session: Session,
   {from, to}: {readonly from: number; readonly to: number},
 ): Promise<MetaReading> {
-  let [low, high] = [from, to]
-  while (low < high) {
-    const middle = low + Math.floor((high - low) / 2)
-    // `from` is tried first, because usually nothing has been compacted.
-    const tried = low === from && high === to ? from : middle
-    if (await isThere(await session.readingAt(tried))) high = tried
-    else low = tried + 1
+  const isKept = async (revision: number) => {
+    const reading = await session.readingAt(revision)
+    return reading.get(reading.keys.sequence('node')).then(() => true, tolerating('META_COMPACTED', false))
   }
-  return session.readingAt(low)
-}
-
-async function isThere(reading: MetaReading): Promise<boolean> {
-  return reading.get(reading.keys.sequence('node')).then(() => true, tolerating('META_COMPACTED', false))
+  // Usually nothing has been compacted.
+  const isWhole = from >= to || (await isKept(from))
+  return session.readingAt(isWhole ? from : 1 + (await lastBefore(from, to - 1, isKept)))
 }

@@ -10,6 +10,7 @@ import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {proposal} from '../../session/changes/proposal.js'
 import {valueFault} from '../../session/records/metadata-reader.js'
+import {lastBefore} from '../../session/revision-at.js'
 import type {Session} from '../../session/session.js'
 import {wholeMetadata} from '../../snapshot/remembered-metadata.js'
 import {oldestReading} from '../events/oldest-reading.js'
@@ -70,12 +71,7 @@ async function lastBeforeDeletion(session: Session, meta: MetaReading, key: stri
     missing = present
     present = Math.max(oldest, meta.revision - back)
   }
-  while (missing - present > 1) {
-    const middle = present + Math.floor((missing - present) / 2)
-    if ((await at(middle)) === null) missing = middle
-    else present = middle
-  }
-  return at(present)
+  return at(await lastBefore(present, missing - 1, async (revision) => (await at(revision)) === null))
 }
 
 async function remembered(session: Session, meta: MetaReading, key: string): Promise<KeyValue | null> {

@@ -1,16 +1,17 @@
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
+import {proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
 import {askMasters, unheardWarnings} from './ask-masters.js'
 import {type ListedRequest, listRunning, requestsIn} from './list-requests.js'
 
 const action = 'requests kill'
 
-/** Shows what would be cancelled. Errors: as for `killRequest`. */
-export async function prepareKill(session: Session, id: string): Promise<Proposal> {
+/** The plan shows what would be cancelled. Errors: as for `killRequest`. */
+export async function prepareKill(session: Session, id: string): Promise<PreparedAction<ListedRequest>> {
   const {rows, warnings} = await listRunning(session)
   const request = rows.find((each) => each.id === id)
   if (request === undefined) throw notFound(id, warnings)
@@ -18,18 +19,14 @@ export async function prepareKill(session: Session, id: string): Promise<Proposa
   const on = space === null ? '' : ` on ${space}`
   const from = client === null ? '' : ` from ${client}`
   const step = `cancel ${route}${on}${from}, which has run for ${Math.round(ms)} ms`
-  return proposal(action, [{step, subject: pathOf(id)}])
+  return {plan: proposal(action, [{step, subject: pathOf(id)}]), apply: (writer) => killRequest(session, writer, id)}
 }
 
 /**
  * Errors: NOT_FOUND if the request does not run; SERVICE_UNAVAILABLE if it may run on a node that did not respond; those
  * of `askMasters`.
  */
-export async function killRequest(
-  session: Session,
-  writer: GuardedWriter,
-  id: string,
-): Promise<Listing<ListedRequest>> {
+async function killRequest(session: Session, writer: GuardedWriter, id: string): Promise<Listing<ListedRequest>> {
   const {value} = await writer.request({action, request: `DELETE ${pathOf(id)}`}, () =>
     askMasters(session, pathOf(id), {method: 'DELETE'}),
   )
