@@ -1,6 +1,6 @@
 /** What a master does when the sequences or the records are older than the cluster. */
 import {afterAll, afterEach, beforeAll, expect} from 'vitest'
-import {nodeId, partitionId} from '../../src/entity/ids.js'
+import {nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import type {Space} from '../../src/entity/space.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {sequences} from '../../src/meta/keys.js'
@@ -25,8 +25,8 @@ const create = async (name: string): Promise<Space> =>
 const idsOf = ({id, partitions}: Space) => [id, ...partitions.map((partition) => partition.id)]
 
 /** A cluster with the space 1, which has the partitions 1 and 2. */
-async function start(): Promise<{readonly server: FakeServer; readonly old: Space}> {
-  harness = await MasterHarness.start(etcd, 0)
+async function start(graceSeconds = 0): Promise<{readonly server: FakeServer; readonly old: Space}> {
+  harness = await MasterHarness.start(etcd, 0, {graceSeconds})
   const server = await harness.addServer(1)
   await harness.call('POST', '/dbs/d')
   return {server, old: await create('old')}
@@ -81,6 +81,14 @@ test('a removal names its space, and leaves the records and replicas of another 
   await harness.call('DELETE', '/dbs/d/spaces/old')
   expect(asked.at(-1)).toMatchObject({owner: {id: 1, uuid: old.uuid}, isUnused: false})
   expect(await harness.keysUnder(keys.partitionPrefix)).toEqual([])
+})
+
+test('a deletion with a grace period leaves the records of another space with the same partition ids', async () => {
+  const {old} = await start(600)
+  await write(putRecord(harness.keys.space(old.db_id, spaceId(2)), {...old, id: 2, name: 'copy'}))
+  await until('the copy is deleted', async () => (await harness.call('DELETE', '/dbs/d/spaces/copy')).code === 0)
+  expect(await harness.keysUnder(harness.keys.deletionPrefix)).toHaveLength(1)
+  expect(await harness.keysUnder(harness.keys.partitionPrefix)).toHaveLength(2)
 })
 
 test('a space that is unfinished according to the metadata is removed without deleting documents', async () => {

@@ -158,13 +158,18 @@ export class SpaceRemoval {
     else await this.remove(space, call, {claimKey, isUnused})
   }
 
-  /** Deletes the records of partitions, except those that name another space. */
+  /** Reads the records of partitions, and leaves out those that name another space. */
+  async ownRecords(space: SpaceId, keys: readonly string[], call: Call): Promise<KeyValue[]> {
+    const then = keys.map((key): Operation => ({type: 'get', key}))
+    const {results} = await this.dependencies.repository.store.transact({then}, call)
+    const found = results.flatMap((result) => (result.type === 'get' && result.kv) || [])
+    return found.filter((kv) => (spaceNamedIn(kv) ?? space) === space)
+  }
+
   async #deleteRecords(space: SpaceId, keys: readonly string[], call: Call): Promise<void> {
     const {store} = this.dependencies.repository
     await amend(store, call, async () => {
-      const {results} = await store.transact({then: keys.map((key) => ({type: 'get', key}))}, call)
-      const found = results.flatMap((result) => (result.type === 'get' && result.kv) || [])
-      const own = found.filter((kv) => (spaceNamedIn(kv) ?? space) === space)
+      const own = await this.ownRecords(space, keys, call)
       const then = own.map(({key}): Operation => ({type: 'delete', key}))
       return {transaction: own.length === 0 ? null : {compare: own.map(unchanged), then}, result: undefined}
     })

@@ -164,7 +164,8 @@ export class Deletions {
     const {keys, store} = this.dependencies.repository
     const {space, pending, kept_until: keptUntil} = stored.value
     for (const gone of partitionKeyPages(keys, pending)) {
-      const then = gone.map((key) => ({type: 'delete', key}) as const)
+      const own = await this.removal.ownRecords(space.id, gone, call)
+      const then = own.map(({key}) => ({type: 'delete', key}) as const)
       if (!(await store.transact({compare: [unchanged(stored)], then}, call)).succeeded) return null
     }
     const {left, obstacle} = await this.#tell(pending, {space, keptUntil}, call)
