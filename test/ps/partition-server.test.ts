@@ -263,6 +263,12 @@ describe('a start is refused, and nothing on disk is changed, when', () => {
     expect(await readFile(meta, 'utf8')).toBe('{"Id":7,"ClusterName":"other"}')
   })
 
+  it('there are partitions, but no node id', async () => {
+    await mkdir(join(root, 'data', '4'), {recursive: true})
+    await expect(server({data: root}).start()).rejects.toThrow('contains data of a server whose id is missing')
+    expect(await filesOf(root)).toEqual(['data'])
+  })
+
   it('another process has the data', async () => {
     await started()
     const before = await filesOf(join(root, 'data'))

@@ -113,25 +113,23 @@ export function raftDirectory(directory: string): string {
 }
 
 /**
- * Checks that the directory belongs to the named node or is unused. A directory with data but without an id belonged to
- * an unknown node, and is refused. Errors: GUARD_FAILED.
+ * Checks that the directory belongs to the named node, if one is named, or is unused. Partitions without an id
+ * belonged to an unknown node, and a server with a new id would put them all into quarantine. Errors: GUARD_FAILED.
  */
-export async function assertIdentity(
-  disk: Disk,
-  directory: string,
-  known: NodeId | null,
-  named: NodeId,
-): Promise<void> {
-  if (known === named) return
-  const isEmpty = !(await hasLog(disk, directory)) && (await partitionsOnDisk(disk, [directory])).length === 0
-  if (known === null && isEmpty) return
-  const whose = known === null ? 'contains data of a server whose id is missing' : `belongs to node ${known}`
-  throw refused(
-    `${directory} ${whose}, so it cannot be used for node ${named}`,
-    known === null
-      ? `Restore ${fileName}, or keep this directory as it is and start with another, empty one.`
-      : 'Omit --node-id, or keep this directory as it is and start with another, empty one.',
+export async function assertIdentity(disk: Disk, directory: string, known: NodeId | null, named?: NodeId) {
+  const otherwise = 'or keep this directory as it is and start with another, empty one.'
+  if (known !== null) {
+    if (known === (named ?? known)) return
+    throw refused(
+      `${directory} belongs to node ${known}, so it cannot be used for node ${named}`,
+      `Omit --node-id, ${otherwise}`,
+    )
+  }
+  if (
+    (await partitionsOnDisk(disk, [directory])).length > 0 ||
+    (named !== undefined && (await hasLog(disk, directory)))
   )
+    throw refused(`${directory} contains data of a server whose id is missing`, `Restore ${fileName}, ${otherwise}`)
 }
 
 /** Returns the node's id; if there is none, allocates one and writes it to disk first. */

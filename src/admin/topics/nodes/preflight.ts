@@ -25,9 +25,10 @@ function onDisk(snapshot: ClusterSnapshot, disk: ClusterSnapshot['disks'][number
   const {keys, servers, partitions: records} = snapshot.metadata
   if (!disk.answered) return [{check: 'identity', verdict: 'refused', detail: disk.noAnswer.detail}]
   const {identity, partitions} = disk.value
-  if (identity === null) {
+  if (identity === null && partitions.length > 0)
+    return [{check: 'identity', verdict: 'refused', detail: 'there are partitions, but server_meta.txt is missing'}]
+  if (identity === null)
     return [{check: 'identity', verdict: 'note', detail: 'no node id yet; a new one would be assigned'}]
-  }
   const {node, cluster} = identity
   if (cluster !== keys.cluster) {
     const detail = `the data belongs to node ${node} of cluster ${cluster}, not of ${keys.cluster}`
