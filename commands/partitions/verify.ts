@@ -2,7 +2,6 @@ import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js
 import {collectSnapshot} from '../../src/admin/snapshot/collect-snapshot.js'
 import type {ObservedPartition} from '../../src/admin/snapshot/observed-partition.js'
 import {observedPartition} from '../../src/admin/snapshot/replica-facts.js'
-import type {DeepOptions} from '../../src/admin/topics/partitions/deep-verification.js'
 import {
   deepVerificationOf,
   type Verification,
@@ -48,9 +47,7 @@ export default class PartitionsVerify extends BaseCommand<typeof PartitionsVerif
   async #deep(snapshot: ClusterSnapshot, partitions: readonly ObservedPartition[]): Promise<Verification[]> {
     const {signal} = this.session
     await this.session.require('serverCalls')
-    const calls = await this.session.nodes()
-    const digest: DeepOptions['digest'] = (node, request) => calls.ask(node, 'digestDocuments', request)
-    const options = {digest, clock: this.env.clock, signal}
+    const options = {calls: await this.session.nodes(), clock: this.env.clock, signal}
     const rows: Verification[] = []
     for (const observed of partitions) rows.push(await deepVerificationOf(observed, snapshot, options))
     return rows

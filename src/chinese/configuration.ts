@@ -11,7 +11,8 @@ export const configurationChinese = {
   'set it to false, and set signkey to a secret': '请设为 false，并把 signkey 设为一个密钥',
   'nodes accept any certificate that ca_file signed, for any address': '节点接受 ca_file 签发的任何证书，不论地址',
   'use a CA that signs only certificates of nodes': '请使用只签发节点证书的 CA',
-  'set your own secret before the first start': '请在首次启动之前设置自己的密钥',
+  'set your own secret; in a cluster that has run, follow "The signkey" in docs/accounts.md':
+    '请设置自己的密钥；如果集群已经运行过，请按 docs/accounts.md 中的“The signkey”操作',
   '{} is relative to the directory in which the node is started': '{0} 是相对于节点启动目录的路径',
   'use an absolute path': '请使用绝对路径',
   '{} is in a temporary directory, which the system may empty': '{0} 位于临时目录，系统可能会清空它',

@@ -108,8 +108,8 @@ export const findingsChinese = {
   'The directory was copied or mounted from another server. A server started with it refuses to start or, worse, joins with the id of the other server. Mount the correct directory.':
     '该目录是从其他服务器复制或挂载来的。用它启动的服务器会拒绝启动，或者更糟：以另一台服务器的编号加入集群。请挂载正确的目录。',
   'it belongs to cluster {theirs}, not to {cluster}': '它属于集群 {theirs}，而不是 {cluster}',
-  'it has {count} {count|partition|partitions} but no server_meta.txt; a server started with it takes a new id and loads none of them':
-    '它有 {count} 个分区，但没有 server_meta.txt；用它启动的服务器会使用新编号，并且不加载这些分区',
+  'it has {count} {count|partition|partitions} but no server_meta.txt; put that file back before you start a server with it':
+    '它有 {count} 个分区，但没有 server_meta.txt；请先放回该文件，再用它启动服务器',
   'it belongs to node {node}, but the last id that this cluster assigned is {last}':
     '它属于节点 {node}，但本集群最近分配的编号是 {last}',
   'slots of a space have gaps or overlaps': '空间的槽位有空缺或重叠',
@@ -160,8 +160,8 @@ export const findingsChinese = {
   'it refuses writes: the memory of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)':
     '拒绝写入：主副本所在的节点 {leader} 内存已用 {used}，超过上限 {limit}（resource_limit_rate）',
   'index missing or failed': '索引缺失或构建失败',
-  'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.':
-    '没有索引时，搜索会逐一比较每个向量。构建失败的索引在重建之前不会恢复。',
+  'Without an index, a search compares every vector. The log of the server says why a build failed. Remove the cause, then send POST /index/rebuild with db_name and space_name to a router.':
+    '没有索引时，搜索会逐一比较每个向量。服务器的日志说明了构建失败的原因。请先排除原因，再向 router 发送带有 db_name 和 space_name 的 POST /index/rebuild。',
   'partitions lack an index of their space: vearchctl doctor VC124': '有分区缺少其空间的索引：vearchctl doctor VC124',
   'node {node} lacks the index {index}: a change is under way or is being reverted; if this stays, repeat the drop':
     '节点 {node} 缺少索引 {index}：变更正在进行或正在撤回；如果一直如此，请重新删除该索引',
@@ -188,8 +188,8 @@ export const findingsChinese = {
   'Vearch orders registrations and recoveries by system time. If clocks differ, an older change can win. Run NTP on all machines, including this one.':
     'Vearch 按系统时间排列注册和恢复的先后。时钟不一致时，较旧的更改可能生效。请在所有机器上运行 NTP，包括本机。',
   'its clock differs from this machine by {seconds} s': '其时钟与本机相差 {seconds} 秒',
-  'its record is dated {seconds} s in the future: the clock of a master is fast, or this one is slow':
-    '其记录的时间比当前时间晚 {seconds} 秒：某个 master 的时钟偏快，或本机偏慢',
+  'its record is dated {seconds} s in the future: the clock of a master is or was fast, or this one is slow; with correct clocks, this ends by itself at that time':
+    '其记录的时间比当前时间晚 {seconds} 秒：某个 master 的时钟现在或曾经偏快，或本机偏慢；时钟正确时，到那个时间此项会自行消失',
   'versions differ': '版本不一致',
   'Different versions are fine during an upgrade. Finish the upgrade: running them permanently is a risk.':
     '升级过程中版本不同没有问题。请完成升级：长期混用有风险。',
@@ -199,8 +199,8 @@ export const findingsChinese = {
     'Vearch 会忽略不认识的配置项且不作提示，因此写错或过时的设置不起作用。Vearch 自带的配置文件里就有。',
   '{text}; {hint}': '{text}；{hint}',
   'insecure settings': '存在不安全配置',
-  'The configuration files that Vearch ships set signkey to "secret", which is also the password of root, and its masters let any server register. Set your own signkey before the first start, and block access to the masters from outside. A [tls] table encrypts HTTP, which carries passwords and the signkey, only with http = true; set it in the files of all nodes, and give clients https addresses.':
-    'Vearch 自带的配置文件把 signkey 设为 "secret"，它也是 root 的密码，而且 master 允许任何服务器注册。请在第一次启动前设置自己的 signkey，并禁止从外部访问 master。HTTP 会携带密码和 signkey，[tls] 表只有在 http = true 时才加密 HTTP；请在所有节点的文件中设置它，并让客户端使用 https 地址。',
+  'The configuration files that Vearch ships set signkey to "secret", which is also the password of root, and its masters let any server register. Set your own signkey, then change the password with vearchctl user passwd root, and block access to the masters from outside. A [tls] table encrypts HTTP, which carries passwords and the signkey, only with http = true; set it in the files of all nodes, and give clients https addresses.':
+    'Vearch 自带的配置文件把 signkey 设为 "secret"，它也是 root 的密码，而且 master 允许任何服务器注册。请设置自己的 signkey，再用 vearchctl user passwd root 修改密码，并禁止从外部访问 master。HTTP 会携带密码和 signkey，[tls] 表只有在 http = true 时才加密 HTTP；请在所有节点的文件中设置它，并让客户端使用 https 地址。',
   'this default password is publicly known; with it, anyone can register servers':
     '这是公开的默认密码，任何人都可以用它注册服务器',
   'authentication is off: anyone who can reach a master can register servers':
@@ -237,8 +237,8 @@ export const findingsChinese = {
     '该地址上的服务器使用另一个节点编号，或属于另一个集群。它的应答会被忽略。可能是地址被重用，或元数据与服务器不属于同一集群。',
   'wrong server at this address: {detail}': '该地址由其他服务器应答：{detail}',
   'partition belongs to two spaces': '分区属于两个空间',
-  'A partition belongs to one space. If two records list it, one was copied by hand, or the id was assigned twice: see VC114.':
-    '一个分区只属于一个空间。两条记录都列出它，说明其中一条是手工复制的，或编号被分配了两次：参见 VC114。',
+  'A partition belongs to one space. If two records list it, one was copied by hand, or the id was assigned twice: see VC114. The record of the partition names its space. Export what the other space has in partitions of its own, then delete that space with --purge; this partition stays.':
+    '一个分区只属于一个空间。两条记录都列出它，说明其中一条是手工复制的，或编号被分配了两次：参见 VC114。分区的记录指明了它所属的空间。请先导出另一个空间自有分区中的数据，再用 --purge 删除该空间；此分区会保留。',
   'listed by several spaces: {spaces}': '多个空间都列出了它：{spaces}',
   'damaged replica': '副本已损坏',
   'No stored copy of the replica matches its checksums: the disk is faulty, or power failed. A vearchctl server copies the replica from another one by itself if one responds. The repair removes the replica and adds it again, copied from the leader; it is refused for the last copy. If somebody deleted the files under a running server, it still has them open: move the replica to another server before it stops. Check the disk with `vearchctl partitions disk --verify`.':

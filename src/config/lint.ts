@@ -30,7 +30,7 @@ const note = (key: string, text: Text, hint: Text): Advice => ({key, severity: '
 const publicSignkeys = new Set(['secret', 'vearch', 'root'])
 
 function* security({global, masters, tls}: Config): Iterable<Advice> {
-  const {signkey, skip_auth} = global
+  const {skip_auth} = global
   if (masters.every(({address}) => isLoopback(address))) return
   const open = sentence`masters and routers accept all requests without a password`
   const known = sentence`this secret is an example from the Vearch documentation, so anyone may know it`
@@ -39,8 +39,9 @@ function* security({global, masters, tls}: Config): Iterable<Advice> {
     const text = sentence`nodes accept any certificate that ca_file signed, for any address`
     yield note('tls.verify_host', text, sentence`use a CA that signs only certificates of nodes`)
   }
-  if (publicSignkeys.has(signkey))
-    yield warning('global.signkey', known, sentence`set your own secret before the first start`)
+  const change = sentence`set your own secret; in a cluster that has run, follow "The signkey" in docs/accounts.md`
+  for (const key of ['signkey', 'second_signkey'] as const)
+    if (publicSignkeys.has(global[key])) yield warning(`global.${key}`, known, change)
 }
 
 function* paths({global: {data, log}, tls}: Config): Iterable<Advice> {

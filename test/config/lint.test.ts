@@ -31,6 +31,11 @@ test.each<[string, Partial<typeof valid>, string[]]>([
     {global: valid.global.replace('long and secret', 'secret')},
     ['warning 5 global.signkey'],
   ],
+  [
+    'such a second signkey',
+    {global: `${valid.global}\nsecond_signkey = "secret"`},
+    ['warning 6 global.second_signkey'],
+  ],
   ['a relative data directory', {global: valid.global.replace('/d', './d')}, ['warning 3 global.data']],
   ['a data directory under /tmp', {global: valid.global.replace('/d', '/tmp/d')}, ['warning 3 global.data']],
   ['a single master', {masters: ['10.0.0.1']}, ['note null masters']],

@@ -49,8 +49,15 @@ export const verificationView = viewOf<Verification>('partition', {
   verdict: tonedColumn('verdict', {equal: 'good', different: 'bad'}, 'uncertain'),
   replicas: {get: ({replicas}) => replicas.map(({node, docs, applied}) => `${node}: ${docs} docs at ${applied}`)},
   ...fieldColumns('missing'),
-  differing: {get: ({deep}) => deep?.differing.map((docid) => `docid ${docid}`) ?? null, tone: () => 'bad'},
+  differing: {get: ({deep}) => deep && differences(deep), tone: () => 'bad'},
 })
+
+function differences({differing, versions}: NonNullable<Verification['deep']>): string[] {
+  return differing.map((docid) => {
+    const held = versions.filter((one) => one.docid === docid).map(({node, id}) => ` ${node}:${JSON.stringify(id)}`)
+    return `docid ${docid}${held.join('')}`
+  })
+}
 
 export const diskView = viewOf<DiskUsageLine>(
   ({partition, node, path}) => (partition === null ? `${path}@${node}` : `${partition}@${node}`),

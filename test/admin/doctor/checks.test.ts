@@ -16,6 +16,8 @@ import {messageText} from '../../../src/admin/messages/message.js'
 import {planRepair} from '../../../src/admin/plan/repair.js'
 import {answered, unanswered} from '../../../src/admin/snapshot/answer.js'
 import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
+import {observedPartition} from '../../../src/admin/snapshot/replica-facts.js'
+import {lags} from '../../../src/admin/snapshot/states/partition-health.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import type {IncidentKind} from '../../../src/entity/symptoms.js'
 import {
@@ -1192,6 +1194,16 @@ function lagging(cluster: ClusterFixture, match: number): void {
   if (status === undefined || progress === undefined) throw new Error('node 1 leads partition 1')
   cluster.raft(1, 1, {Replicas: {...status.Replicas, 2: {...progress, Match: match}}})
 }
+
+test('a replica that has never answered its leader has no known lag', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.settings = {...cluster.settings, raftDiffCount: 10}
+    lagging(cluster, 0)
+    cluster.fail(2)
+  })
+  expect(findingsOf(checkOf('VC119'), snapshot)).toEqual([])
+  expect(lags(observedPartition(snapshot, partitionId(1))).map(({node}) => node)).toEqual([1, 3])
+})
 
 describe('a doctor check', () => {
   test.each(rows)('finds %s (%s)', (_, code, broken, subjects) => {

@@ -5,7 +5,7 @@ import {doctorCheck, evidence, type Found} from '../finding.js'
 const say = texts({
   VC117: 'it belongs to cluster {theirs}, not to {cluster}',
   'VC117.nobody':
-    'it has {count} {count|partition|partitions} but no server_meta.txt; a server started with it takes a new id and loads none of them',
+    'it has {count} {count|partition|partitions} but no server_meta.txt; put that file back before you start a server with it',
   'VC117.beyond': 'it belongs to node {node}, but the last id that this cluster assigned is {last}',
 })
 

@@ -1,3 +1,4 @@
+import {nodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isChanging} from '../../snapshot/observed-partition.js'
@@ -23,13 +24,15 @@ export const vc119 = doctorCheck({
 })
 
 function* lagging({partitions, settings}: ClusterSnapshot): Iterable<Found> {
-  for (const {id, raft, change} of partitions.values()) {
+  for (const {id, raft, change, replicas} of partitions.values()) {
     if (raft === null) continue
     const commit = Number(raft.status.Commit)
     for (const [node, {Match}] of Object.entries(raft.status.Replicas ?? {})) {
       const lag = commit - Number(Match)
       // A new replica has to catch up first.
       if (lag <= settings.raftDiffCount || change?.add === Number(node)) continue
+      // A new leader does not know what a replica has that has never answered it.
+      if (Number(Match) === 0 && !replicas.get(nodeId(Number(node)))?.info) continue
       const source = {from: 'node', node: raft.by, question: 'raft_status'} as const
       yield {
         subject: ofPartition(id),

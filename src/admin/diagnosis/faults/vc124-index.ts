@@ -25,7 +25,7 @@ export const vc124 = doctorCheck({
   severity: 'warning',
   title: 'index missing or failed',
   explanation:
-    'Without an index, a search compares every vector. An index that failed stays failed until it is rebuilt.',
+    'Without an index, a search compares every vector. The log of the server says why a build failed. Remove the cause, then send POST /index/rebuild with db_name and space_name to a router.',
   needs: ['nodes'],
   isInHealth: true,
   restsOnAnswers: true,
@@ -36,7 +36,8 @@ export const vc124 = doctorCheck({
         const broken = Object.entries(info.index_build_state ?? {}).filter(([, state]) => state === 'FAILED')
         if (broken.length > 0) {
           const indexes = broken.map(([name]) => name)
-          yield {...about, message: say('VC124', {node, indexes}), evidence: [evidence(source, {FAILED: indexes})]}
+          const says = [evidence(source, {FAILED: indexes})]
+          yield {...about, message: say('VC124', {node, indexes}), evidence: says, next: `vearchctl node logs ${node}`}
           continue
         }
         const isComparable = node === leaderOf(observed) && !isOfVearch && !areRecordsOld(snapshot)

@@ -17,7 +17,8 @@ import {
 
 const say = texts({
   VC127: 'its clock differs from this machine by {seconds} s',
-  'VC127.future': 'its record is dated {seconds} s in the future: the clock of a master is fast, or this one is slow',
+  'VC127.future':
+    'its record is dated {seconds} s in the future: the clock of a master is or was fast, or this one is slow; with correct clocks, this ends by itself at that time',
   'health.clock': 'the clock of {kind} {name} differs from this machine by {seconds} s',
 })
 

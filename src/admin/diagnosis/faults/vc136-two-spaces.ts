@@ -12,7 +12,7 @@ export const vc136 = doctorCheck({
   severity: 'critical',
   title: 'partition belongs to two spaces',
   explanation:
-    'A partition belongs to one space. If two records list it, one was copied by hand, or the id was assigned twice: see VC114.',
+    'A partition belongs to one space. If two records list it, one was copied by hand, or the id was assigned twice: see VC114. The record of the partition names its space. Export what the other space has in partitions of its own, then delete that space with --purge; this partition stays.',
   *check(snapshot) {
     for (const {id, listing, moreListings} of snapshot.partitions.values()) {
       if (listing === null || moreListings.length === 0) continue

@@ -230,14 +230,16 @@ export function replayOf(info: PartitionInfo | null): {readonly applied: number;
 
 /**
  * The number of committed entries that each member lacks, according to the leader. Servers of Vearch store entries long before they
- * apply them, and do not report that as a state, so for them, only applied entries count.
+ * apply them, and do not report that as a state, so for them, only applied entries count. A member is left out if neither
+ * it nor the leader tells what it has: a new leader begins with a Match of 0.
  */
 export function lags({raft, replicas}: ObservedPartition): {readonly node: NodeId; readonly lag: number}[] {
   if (raft === null) return []
   const commit = Number(raft.status.Commit)
-  return Object.entries(raft.status.Replicas ?? {}).map(([id, {Match}]) => {
+  return Object.entries(raft.status.Replicas ?? {}).flatMap(([id, {Match}]) => {
     const node = nodeId(Number(id))
     const replica = replicas.get(node)
+    if (Number(Match) === 0 && !replica?.info) return []
     const applied = replica?.isOfVearch === true ? replica.info?.raft_status?.Applied : undefined
     return {node, lag: Math.max(0, commit - Math.min(Number(Match), Number(applied ?? Match)))}
   })

@@ -2,7 +2,9 @@
 
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
+import {onlyIds} from '../../../rpc/ps-messages.js'
 import type {Listing} from '../../session/listing.js'
+import type {NodeAddress, NodeCalls} from '../../session/node-calls.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {contentsByApplied, divergence, type ReplicaContent} from '../../snapshot/divergence.js'
 import {intendedReplicas, type ObservedPartition} from '../../snapshot/observed-partition.js'
@@ -17,7 +19,15 @@ export interface Verification {
   /** Replicas that did not answer, or did so without a raft status. */
   readonly missing: readonly NodeId[]
   /** Null if only counts were compared. */
-  readonly deep: DeepComparison | null
+  readonly deep: (DeepComparison & {readonly versions: readonly Version[]}) | null
+}
+
+/** What one replica has at a docid that differs. */
+interface Version {
+  readonly docid: number
+  readonly node: NodeId
+  /** Null if it has no document there. */
+  readonly id: string | null
 }
 
 export function verificationOf(observed: ObservedPartition): Verification {
@@ -57,7 +67,7 @@ function gapsIn(rows: readonly Verification[]): Text[] {
 export async function deepVerificationOf(
   observed: ObservedPartition,
   {metadata}: Pick<ClusterSnapshot, 'metadata'>,
-  options: DeepOptions,
+  {calls, ...options}: Omit<DeepOptions, 'digest'> & {readonly calls: NodeCalls},
 ): Promise<Verification> {
   const nodes = running(observed).flatMap(({node}) => {
     const server = metadata.servers.get(node)?.value
@@ -65,11 +75,25 @@ export async function deepVerificationOf(
   })
   const shallow = verificationOf(observed)
   if (nodes.length < 2) return shallow
-  const deep = await compareDocuments(observed.id, nodes, options)
+  const digest: DeepOptions['digest'] = (node, request) => calls.ask(node, 'digestDocuments', request)
+  const compared = await compareDocuments(observed.id, nodes, {...options, digest})
+  const deep = {...compared, versions: await versionsAt(observed.id, compared.differing, nodes, calls)}
   const unreachable = deep.silent.map(({node}) => node)
   const missing = [...new Set([...shallow.missing, ...unreachable])]
   const result = {...shallow, deep, missing}
   if (deep.differing.length > 0) return {...result, verdict: 'different'}
   if (nodes.length - unreachable.length < 2) return {...result, verdict: 'notComparable'}
   return {...result, verdict: missing.length > 0 || deep.unsettled > 0 ? 'partly' : 'equal'}
+}
+
+/** Replicas that do not answer are left out. */
+async function versionsAt(partitionId: PartitionId, docids: readonly number[], nodes: NodeAddress[], calls: NodeCalls) {
+  if (docids.length === 0) return []
+  const request = {partitionId, docids, next: false, projection: onlyIds, leader: false}
+  const answers = await Promise.all(nodes.map((node) => calls.ask(node, 'getByDocid', request)))
+  return answers.flatMap((answer): Version[] => {
+    if (!answer.answered) return []
+    const ids = new Map(answer.value.documents.map(({docid, id}) => [docid, id]))
+    return docids.map((docid) => ({docid, node: answer.node, id: ids.get(docid) ?? null}))
+  })
 }
