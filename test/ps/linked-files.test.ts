@@ -330,6 +330,9 @@ describe('a damaged block', () => {
     ])
     expect(await disk.files(`${data}/checkpoints`)).toEqual(before)
     await server.partitions.beginAnew({partitionId: one, space: testSpace(), directory: null, term: 1})
+    const fromCopy = {partitionId: one, space: testSpace(), directory: `${root}/aside/1-1`, term: 1}
+    const refusal = {errorName: 'DATA_CORRUPT', hint: expect.stringContaining('--empty --force=last-copy')}
+    await expect(server.partitions.beginAnew(fromCopy)).rejects.toMatchObject(refusal)
     await write(server, 0, 1)
     expect(await disk.files(`${root}/aside/1-1/data/1/checkpoints`)).toEqual(before)
   })

@@ -8,7 +8,7 @@ import {sentence} from '../../entity/sentence.js'
 import {fieldsVersionOf, identityOf, isSameSpace, type Space} from '../../entity/space.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
 import {type ReplayHost, replayLog} from '../checkpoint/log-replay.js'
 import {emptyState, type FirstState} from '../checkpoint/partition-backup.js'
@@ -21,6 +21,8 @@ interface QuarantinedImage {
   readonly image: SavedImage
   /** The directory of the engine's files. */
   readonly directory: string
+  /** Reads all files. Errors: DATA_CORRUPT. */
+  verify?(): Promise<unknown>
   readonly writeEngine: FirstState['writeEngine']
 }
 
@@ -33,11 +35,8 @@ export async function newestImage(disk: Disk, directory: string, id: PartitionId
   for (const checkpoint of await checkpoints.list()) {
     const image = await checkpoints.image(checkpoint).catch(() => null)
     if (image === null) continue
-    const writeEngine = async (target: string) => {
-      await checkpoints.verify(checkpoint)
-      return checkpoints.linkEngine(checkpoint, target)
-    }
-    return {image, directory: checkpoint.directory, writeEngine}
+    const writeEngine = (target: string) => checkpoints.linkEngine(checkpoint, target)
+    return {image, directory: checkpoint.directory, verify: () => checkpoints.verify(checkpoint), writeEngine}
   }
   return null
 }
@@ -59,7 +58,7 @@ function keepsLog(disk: Disk, {directory}: QuarantinedReplica): Promise<boolean>
 
 /**
  * The initial state of a group that is recreated after `term`. Its log begins after that state, so replicas that join later get a
- * checkpoint. Errors: DATA_CORRUPT if the directory has no usable state; GUARD_FAILED if it belongs to another space, or has other
+ * checkpoint. Errors: DATA_CORRUPT if the directory has no usable state, or its files are damaged; GUARD_FAILED if it belongs to another space, or has other
  * fields that no later change of the space explains. An engine adopts the current fields and indexes when it is opened.
  */
 export async function firstStateIn(
@@ -85,6 +84,12 @@ export async function firstStateIn(
       sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
     )
   }
+  // The caller gives up its present replica for this state.
+  await found.verify?.().catch((cause) => {
+    const {errorName, detail} = toCodedError(cause)
+    const hint = sentence`this copy cannot be used. Load the documents again, from a backup or their source. If the partition does not serve, first run: vearchctl partitions restore ${id} --empty --force=last-copy`
+    throw errorName === 'DATA_CORRUPT' ? new CodedError(errorName, detail, {hint, cause}) : cause
+  })
   const canReplay =
     (await keepsLog(disk, copy)) && (await replayableImage(new PartitionFiles(disk, directory, id))) !== null
   const advance = (target: string) => replayLog(host, target, image, commandsAfter(host.env, copy, image), id)
