@@ -62,6 +62,16 @@ export const serversChinese = {
   'a new server cannot have the id {}: {}': '新服务器不能使用编号 {0}：{1}',
   '{} does not contain a valid node id': '{0} 中没有有效的节点编号',
   '{} belongs to cluster {}, but the configuration is for cluster {}': '{0} 属于集群 {1}，但配置的集群是 {2}',
+  'this copy cannot be used. Load the documents again, from a backup or their source. If the partition does not serve, first run: vearchctl partitions restore {} --empty --force=last-copy':
+    '此副本无法使用。请从备份或数据源重新加载文档。如果该分区不能提供服务，请先运行：vearchctl partitions restore {0} --empty --force=last-copy',
+  'tls.metadata is set, but the etcd of this master does not use TLS yet':
+    '已设置 tls.metadata，但此 master 的 etcd 尚未使用 TLS',
+  'remove tls.metadata, start the master, run vearchctl master etcd secure, and set it again':
+    '请先删除 tls.metadata，启动 master，运行 vearchctl master etcd secure，然后重新设置它',
+  'the other masters know this one as a member of etcd, but its data is gone':
+    '其他 master 仍把此 master 视为 etcd 成员，但它的数据已丢失',
+  'put its data directory back. If that is lost, run vearchctl master members remove {} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help':
+    '请放回它的数据目录。如果目录已丢失，请运行 vearchctl master members remove {0} 后再次启动；如果其他 master 不足多数，请参见 vearchctl master etcd recover --help',
   'Correct global.name, or set global.data to another directory.':
     '请更正 global.name，或把 global.data 设为其他目录。',
   'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace {} --to NEW':

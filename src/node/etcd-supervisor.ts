@@ -99,6 +99,7 @@ export class EtcdSupervisor {
     const version = await etcdVersion(binary)
     await endOrphan(env, spec)
     const wasHealthy = await this.#checkData()
+    const isNew = !(await env.disk.exists(join(spec.dataDir, 'member')))
     await checkPort(spec, 'etcd_client_port', spec.clientPort)
     await checkPort(spec, 'etcd_peer_port', spec.peerPort)
     await this.#makeParent()
@@ -111,6 +112,9 @@ export class EtcdSupervisor {
       await Promise.race([this.#ready(), this.failed.then((error) => Promise.reject(error))])
     } catch (thrown) {
       await this.#end()
+      // A new member that was refused leaves an empty database without a log, which the next start would take for damage.
+      const member = join(spec.dataDir, 'member')
+      if (isNew && !(await env.disk.exists(join(member, 'wal')))) await env.disk.remove(member)
       throw thrown
     }
     await writeFileAtomic(env.disk, spec.restartMarker, new Uint8Array())
@@ -319,6 +323,11 @@ export class EtcdSupervisor {
       })
     }
     const lastWords = this.#lastMessage()
+    if (lastWords.includes('has already been bootstrapped')) {
+      const detail = sentence`the other masters know this one as a member of etcd, but its data is gone`
+      const hint = sentence`put its data directory back. If that is lost, run vearchctl master members remove ${this.spec.name} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help`
+      return new CodedError('META_UNREACHABLE', detail, {hint})
+    }
     const errorName = /crc mismatch|corrupt/i.test(lastWords) ? 'DATA_CORRUPT' : 'META_UNREACHABLE'
     return new CodedError(errorName, `etcd ${reason} ${earlyDeathsMax} times in a row: ${lastWords}`, {
       hint: 'for its last messages, search the log of this master for etcd.log',

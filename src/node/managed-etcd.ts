@@ -63,12 +63,12 @@ export class ManagedEtcd {
     this.endpoint = authorityOf(reachableHost(spec), spec.clientPort)
   }
 
-  /** Errors: those of `EtcdSupervisor.start`; META_REFUSED if etcd does not accept the signkey, or another master has another etcd. */
+  /** Errors: those of `EtcdSupervisor.start`; CONFIG_ERROR; META_REFUSED if etcd does not accept the signkey, or another master has another etcd. */
   async start(): Promise<void> {
     const {config, env} = this.node
     const newcomer = await newcomerTo(env, {config, spec: this.spec, signal: this.#stopping.signal})
     const spec = newcomer?.spec ?? this.spec
-    const prepare = () => this.#checkCertificate(spec).then(() => this.#supervise(spec))
+    const prepare = () => this.#checkTls(spec).then(() => this.#supervise(spec))
     await (newcomer?.start(prepare) ?? prepare().then((supervisor) => supervisor.start()))
     await this.#requireOneCluster()
     await this.#setLogin()
@@ -94,8 +94,16 @@ export class ManagedEtcd {
     return this.#supervisor
   }
 
-  /** Members show each other their certificates, as clients too. */
-  async #checkCertificate({isEncrypted, tls, initialCluster}: EtcdSpec): Promise<void> {
+  async #checkTls({isEncrypted, tls, initialCluster}: EtcdSpec): Promise<void> {
+    if (this.node.config.tls?.metadata && !isEncrypted) {
+      const hint = sentence`remove tls.metadata, start the master, run vearchctl master etcd secure, and set it again`
+      throw new CodedError(
+        'CONFIG_ERROR',
+        sentence`tls.metadata is set, but the etcd of this master does not use TLS yet`,
+        {hint},
+      )
+    }
+    // Members show each other their certificates, as clients too.
     if (!isEncrypted || !tls?.verify_host || initialCluster.length === 1) return
     const {keyUsage} = new X509Certificate((await this.node.env.disk.readFile(tls.cert_file)) ?? '')
     if (keyUsage === undefined || keyUsage.includes(clientAuth)) return
@@ -159,7 +167,7 @@ export class ManagedEtcd {
         const url = members.flatMap(({peerUrls}) => peerUrls).find((url) => isPeerOf(this.spec, url))
         if (url === undefined || url.startsWith('https:') === isEncrypted) continue
         const spec = withTls(this.spec, !isEncrypted)
-        await this.#checkCertificate(spec)
+        await this.#checkTls(spec)
         env.log.info('etcd.restarting', {name: spec.name, tls: spec.isEncrypted})
         await this.#supervisor?.stop()
         const supervisor = await this.#supervise(spec)

@@ -132,11 +132,13 @@ describe('the etcd of three masters with [tls]', () => {
     // A master that starts leaves an existing etcd as it is.
     const last = cluster.masters[2]?.process
     await last?.end()
+    const pinned = join(cluster.directory, 'pinned.toml')
+    await writeFile(pinned, (await readFile(confOf('m3'), 'utf8')).replace('[tls]', '[tls]\nmetadata = true'))
+    const early = await runCli(['node', 'start', 'master', '--master', 'm3', '--conf', pinned])
+    expect(early.stderr).toContain('tls.metadata is set, but the etcd of this master does not use TLS yet')
     last?.start()
     await last?.whenReady()
     expect(await findings('VC190')).toMatchObject([{next: expect.stringContaining('vearchctl master etcd secure')}])
-    const pinned = join(cluster.directory, 'pinned.toml')
-    await writeFile(pinned, (await readFile(cluster.conf, 'utf8')).replace('[tls]', '[tls]\nmetadata = true'))
     const withPin = async () => (await runJson(['meta', 'show', 'spaces', '--conf', pinned, '--timeout', '8s'])).body.ok
     expect(await withPin()).toBe(false)
 
@@ -151,6 +153,9 @@ describe('the etcd of three masters with [tls]', () => {
   it('goes on with one master after two have lost their disks', async () => {
     const [first, ...lost] = cluster.masters
     await loseDisks(lost)
+    // This start is refused, and must leave nothing that hinders the recovery.
+    const tried = await runCli(['node', 'start', 'master', '--master', 'm2', '--conf', confOf('m2')])
+    expect(tried.stderr).toMatch(/but its data is gone[\s\S]*vearchctl master members remove m2/)
     expect((await runCli(['doctor', 'VC151', '--conf', cluster.conf])).stdout.replace(/\s+/g, ' ')).toContain(
       'vearchctl master etcd recover',
     )
