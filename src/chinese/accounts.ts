@@ -27,8 +27,8 @@ export const accountsChinese = {
   'the API key {name} is in use, and its last day is {day}': 'API 密钥 {name} 正在使用，其有效期的最后一天是 {day}',
   'the spaces of role {name} take {used} of its limit of storage': '角色 {name} 的表空间已占用其存储限额的 {used}',
   'the storage of a role is nearly used up': '角色的存储限额即将用尽',
-  'At its limit, the upserts, updates, restores and undeletions of a role are refused. Delete spaces or documents, or raise the limit with vearchctl role set.':
-    '达到限额后，该角色的写入、更新、恢复和撤销删除都会被拒绝。请删除表空间或文档，或用 vearchctl role set 提高限额。',
+  'At its limit, the upserts, updates, restores and undeletions of a role are refused. Delete spaces or documents, or raise the limit with vearchctl role set. Deleted documents count until their segments are merged, which POST /index/forcemerge does at once.':
+    '达到限额后，该角色的写入、更新、恢复和撤销删除都会被拒绝。请删除表空间或文档，或用 vearchctl role set 提高限额。已删除的文档在其所在的段合并之前仍被计入；POST /index/forcemerge 可立即合并。',
   'an API key that is in use expires': '正在使用的 API 密钥即将或已经到期',
   'The key was used in the last seven days, and expires in the next seven or has expired. Create another one with vearchctl user create-key, give it to the program, and delete the old one.':
     '该密钥在过去七天内被使用过，并将在七天内到期或已经到期。请用 vearchctl user create-key 创建新密钥并交给程序，然后删除旧密钥。',

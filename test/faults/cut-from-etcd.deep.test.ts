@@ -46,6 +46,8 @@ test('a server that is cut off from etcd alone gives up its leadership, and stil
   proxy.cut()
   await until('another server leads', async () => ![null, node].includes(await leader()), 60_000)
   await until('a write succeeds', () => takesWrite('after the change'), 30_000)
+  await under.says(['doctor', 'VC159'], new RegExp(`vearchctl node logs ${node}`))
+  expect(await under.run('node', 'logs', String(node))).toMatchObject({code: 0, stdout: expect.stringContaining('ps.')})
 
   // A server that starts now has never seen its registration.
   await restarted.process.end()

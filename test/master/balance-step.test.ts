@@ -88,7 +88,7 @@ test('a fault forbids every step', () => {
   const groups = [[1, 2]]
   expect([unrestIn(viewOf(groups)), faultIn(viewOf(groups), statsOf(groups, []))]).toEqual([null, null])
   expect(unrestIn(viewOf([[1, 9]]))).toBe('partition 1 lacks a replica')
-  expect(faultIn(viewOf(groups), statsOf([[1]], []))).toBe('partition 1 is not well on node 2')
+  expect(faultIn(viewOf(groups), statsOf([[1]], []))).toBe('partition 1 is not well, according to node 2')
   for (const info of [{error: 'closed'}, {catching_up: true}, {not_following: [2]}, {leaderless_ms: 0}])
-    expect(faultIn(viewOf(groups), statsOf(groups, [], {info}))).toBe('partition 1 is not well on node 1')
+    expect(faultIn(viewOf(groups), statsOf(groups, [], {info}))).toBe('partition 1 is not well, according to node 1')
 })

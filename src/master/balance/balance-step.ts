@@ -54,7 +54,7 @@ export function faultIn({spaces}: BalanceView, stats: ReadonlyMap<NodeId, Server
   const infos = infosOf(stats)
   for (const {id, replicas = []} of [...spaces.values()].flatMap(({partitions}) => partitions)) {
     const node = replicas.find((one) => !isSound(infos.get(one)?.get(id)))
-    if (node !== undefined) return `partition ${id} is not well on node ${node}`
+    if (node !== undefined) return `partition ${id} is not well, according to node ${node}`
   }
   return null
 }

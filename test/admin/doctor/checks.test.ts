@@ -59,10 +59,20 @@ const withTls = 'signkey = "own"\n[tls]\ncert_file = "/c.pem"\nkey_file = "/k.pe
 
 const silentMember = {memberErrors: [{id: '77', errors: ['refused'], endpoint: '10.0.0.9:2370', isSilent: true}]}
 
-const restarting = (agoMs: number) => (cluster: {records: Map<string, unknown>}) => {
-  const steps = [{name: 'node 1', instance: 'a'}]
-  cluster.records.set(keys.restart, {version: null, steps, at: 0, asked: 'a', sinceMs: 0, changedMs: nowMs - agoMs})
-}
+const restarting =
+  (agoMs: number, forced: string[] | null = []) =>
+  (cluster: {records: Map<string, unknown>}) => {
+    const steps = [{name: 'node 1', instance: 'a'}]
+    cluster.records.set(keys.restart, {
+      version: null,
+      steps,
+      at: 0,
+      asked: 'a',
+      forced,
+      sinceMs: 0,
+      changedMs: nowMs - agoMs,
+    })
+  }
 
 const noticed = (name: string, leftMs: number): Change => {
   return (cluster) => cluster.records.set(keys.notice(name), {desc: 'web/img', atMs: 1, untilMs: nowMs + leftMs})
@@ -1203,6 +1213,13 @@ test('a replica that has never answered its leader has no known lag', () => {
   })
   expect(findingsOf(checkOf('VC119'), snapshot)).toEqual([])
   expect(lags(observedPartition(snapshot, partitionId(1))).map(({node}) => node)).toEqual([1, 3])
+})
+
+test.each([
+  [['quorum'], 'vearchctl node restart --all --force=quorum'],
+  [null, 'vearchctl node restart --all --exec COMMAND'],
+])('an abandoned restart is continued with its flags: %s', (forced, next) => {
+  expect(findingsOf(checkOf('VC180'), fixture(restarting(3_600_000, forced)))).toMatchObject([{next}])
 })
 
 describe('a doctor check', () => {

@@ -1,3 +1,4 @@
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {restartIn} from '../../session/records/metadata-reader.js'
 import {doctorCheck, ofCluster, recordEvidence} from '../finding.js'
@@ -18,13 +19,14 @@ export const vc180 = doctorCheck({
   *check({metadata, takenAtMs}) {
     const record = restartIn(metadata)
     if (record === undefined || takenAtMs - record.value.changedMs < stepMsMax) return
-    const {version, steps, at, changedMs} = record.value
+    const {version, steps, at, changedMs, forced} = record.value
     const since = new Date(changedMs).toISOString()
+    const flags = forced?.map((guard) => shellCommand`--force=${guard}`) ?? ['--exec COMMAND']
     yield {
       subject: ofCluster,
       message: say('VC180', {at: at + 1, of: steps.length, name: steps[at]?.name ?? '', since}),
       evidence: [recordEvidence(record, {at, since})],
-      next: `vearchctl node restart --all${version === null ? '' : ' --upgrade'}`,
+      next: ['vearchctl node restart --all', ...(version === null ? [] : ['--upgrade']), ...flags].join(' '),
     }
   },
 })

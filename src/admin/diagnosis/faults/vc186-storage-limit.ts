@@ -15,7 +15,7 @@ export const vc186 = doctorCheck({
   severity: 'warning',
   title: 'the storage of a role is nearly used up',
   explanation:
-    'At its limit, the upserts, updates, restores and undeletions of a role are refused. Delete spaces or documents, or raise the limit with vearchctl role set.',
+    'At its limit, the upserts, updates, restores and undeletions of a role are refused. Delete spaces or documents, or raise the limit with vearchctl role set. Deleted documents count until their segments are merged, which POST /index/forcemerge does at once.',
   needs: ['metadata', 'nodes'],
   *check({metadata, partitions}) {
     for (const record of metadata.roles.values()) {

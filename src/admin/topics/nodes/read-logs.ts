@@ -18,7 +18,7 @@ import {
 import {type CodedError, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {registeredServers, rpcAddress} from './registered.js'
+import {registeredServer, registeredServers, rpcAddress} from './registered.js'
 
 export interface LoggedLine extends LogLine {
   /** The id of a partition server, or the name of a master or router; null for a log on this machine. */
@@ -48,18 +48,26 @@ export function localLogs(disk: Disk, directories: readonly string[], filter: Lo
   }))
 }
 
-/** Errors: PARTITION_SERVER_NOT_EXIST. */
+/**
+ * A named server is asked even if it has lost its lease, because it may still run. Errors: PARTITION_SERVER_NOT_EXIST, also
+ * from the first read of such a server if it does not answer.
+ */
 export async function nodeLogs(
   session: Session,
   ids: readonly number[],
   filter: LogFilter,
 ): Promise<LogSource<NodeId>[]> {
-  const [{servers}, nodes] = await Promise.all([registeredServers(await session.readAnew(), ids), session.nodes()])
+  const [meta, nodes] = await Promise.all([session.readAnew(), session.nodes()])
+  const {servers} = await registeredServers(meta, ids, {withFailed: ids.length > 0})
   await session.require('serverCalls')
   return servers.map((server) => ({
     name: `node ${server.name}`,
     node: server.name,
-    read: (position) => nodes.demand(rpcAddress(server), 'logPart', {position, filter}),
+    read: (position) =>
+      nodes.demand(rpcAddress(server), 'logPart', {position, filter}).catch(async (thrown) => {
+        if (position === null) await registeredServer(meta, server.name)
+        throw thrown
+      }),
   }))
 }
 
