@@ -1,7 +1,6 @@
-import {muteFinding} from '../../src/admin/diagnosis/doctor/mute-finding.js'
+import {muteFinding} from '../../src/admin/topics/meta/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {parseDurationMs} from '../../src/cli/flags/value-flags.js'
-import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {custom, string as text} from '../../src/cli/parameters/flags.js'
 import {muteView} from '../../src/cli/views/finding-view.js'
@@ -44,9 +43,6 @@ export default class DoctorMute extends BaseCommand<typeof DoctorMute> {
       {code, subject, reason, ttlMs},
       this.env.clock.wallMs(),
     )
-    return this.carryOut(change.plan, async (writer) => {
-      await change.apply(writer)
-      return shownRows([change.row], muteView)
-    })
+    return this.change(change, muteView)
   }
 }

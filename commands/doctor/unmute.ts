@@ -1,6 +1,5 @@
-import {unmuteFinding} from '../../src/admin/diagnosis/doctor/mute-finding.js'
+import {unmuteFinding} from '../../src/admin/topics/meta/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {muteView} from '../../src/cli/views/finding-view.js'
 
@@ -15,9 +14,6 @@ export default class DoctorUnmute extends BaseCommand<typeof DoctorUnmute> {
   async run() {
     const {code, subject = null} = this.args
     const change = await unmuteFinding(await this.session.reading(), code, subject)
-    return this.carryOut(change.plan, async (writer) => {
-      await change.apply(writer)
-      return shownRows([change.row], muteView)
-    })
+    return this.change(change, muteView)
   }
 }

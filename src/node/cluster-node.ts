@@ -29,7 +29,6 @@ import {assertPortsFree} from '../ps/server/ports.js'
 import {RpcClient} from '../rpc/client.js'
 import {DirectCalls} from '../rpc/direct-calls.js'
 import {listenHost} from './listen-host.js'
-import {isLocalAddress} from './local-address.js'
 import {openMetadata} from './metadata.js'
 import {Monitoring} from './monitoring.js'
 import {httpPorts} from './node-ports.js'
@@ -110,7 +109,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     fail = resolve
   })
   try {
-    const master = roles.includes('master') ? ownMaster(config, masterName, isLocalAddress) : null
+    const master = roles.includes('master') ? ownMaster(config, masterName) : null
     const tls = config.tls === null ? undefined : await nodeTls(env.disk, config.tls)
     if (tls !== undefined && config.tls !== null) {
       const stopping = new AbortController()

@@ -1,20 +1,17 @@
 /**
- * Finds the `[[masters]]` entry of a process that runs the master role. Pure.
+ * Finds the `[[masters]]` entry of a process that runs the master role.
  *
  * If a name is given, it alone decides, so that several masters can run on one host. (Vearch takes the first entry with
  * a local address and never reaches a later one.) Without a name, the first entry with an address of this host is used.
  */
 
+import {networkInterfaces} from 'node:os'
 import type {Config, MasterConfig} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 
-/** `isLocal` says whether an address belongs to this host. Throws CONFIG_ERROR. */
-export function ownMaster(
-  {masters}: Config,
-  name: string | undefined,
-  isLocal: (address: string) => boolean,
-): MasterConfig {
+/** Throws CONFIG_ERROR. */
+export function ownMaster({masters}: Config, name: string | undefined): MasterConfig {
   const names = masters.map((master) => master.name).join(', ')
   if (name !== undefined) {
     const named = masters.find((master) => master.name === name)
@@ -23,9 +20,15 @@ export function ownMaster(
       hint: sentence`available: ${names}`,
     })
   }
-  const local = masters.find(({address}) => isLocal(address))
+  const local = masters.find(({address}) => isLocalAddress(address))
   if (local !== undefined) return local
   throw new CodedError('CONFIG_ERROR', sentence`none of the masters (${names}) has an address of this machine`, {
     hint: sentence`correct the address in [[masters]], or select the entry of this machine with --master NAME`,
   })
+}
+
+/** Whether an address belongs to this host. Among names, only `localhost` counts; the others need `--master`. */
+function isLocalAddress(address: string): boolean {
+  if (address === 'localhost' || address === '0.0.0.0') return true
+  return Object.values(networkInterfaces()).some((each) => each?.some((one) => one.address === address))
 }

@@ -7,30 +7,12 @@ import type {MachineMemory} from '../env/process/machine-memory.js'
 import type {LiveView} from '../meta/live-view.js'
 import {overLimit} from './refusal.js'
 
-export interface Memory {
-  /** The memory of the machine, or of the container if that is less. */
-  readonly totalBytes: number
-  usedBytes(): number
-  /** The used part of the heap, whose size V8 sets at the start. */
-  usedHeapShare(): number
-}
-
 /** How long a sample is used: reading the memory usage costs more than a small request. */
 const sampleMs = 200
 
 /** Only the router's own use counts: it must go on with reads and deletes when a server beside it has filled the memory. */
-export function processMemory(machine: MachineMemory): Memory {
-  return {
-    totalBytes: machine.totalBytes(),
-    usedBytes: () => machine.ownBytes(),
-    usedHeapShare: () => {
-      const {used_heap_size: used, heap_size_limit: limit} = getHeapStatistics()
-      return used / limit
-    },
-  }
-}
-
 export class MemoryGuard {
+  readonly #totalBytes: number
   #usedBytes = 0
   #usedHeapShare = 0
   #sampledAtMs = Number.NEGATIVE_INFINITY
@@ -38,14 +20,16 @@ export class MemoryGuard {
   constructor(
     private readonly view: LiveView,
     private readonly clock: Clock,
-    private readonly memory: Memory,
-  ) {}
+    private readonly memory: Pick<MachineMemory, 'totalBytes' | 'ownBytes'>,
+  ) {
+    this.#totalBytes = memory.totalBytes()
+  }
 
   /** Throws a Refusal. */
   admit(bodyBytes: number): void {
     const percent = this.#limitPercent()
     if (percent === null) return
-    const limitBytes = Math.floor((this.memory.totalBytes * percent) / 100)
+    const limitBytes = Math.floor((this.#totalBytes * percent) / 100)
     this.#sample()
     if (this.#usedBytes + bodyBytes <= limitBytes && this.#usedHeapShare * 100 <= percent) return
     throw overLimit('overloaded', `memory usage have reached limit ${limitBytes} before execute request`)
@@ -54,8 +38,9 @@ export class MemoryGuard {
   #sample(): void {
     const nowMs = this.clock.nowMs()
     if (nowMs - this.#sampledAtMs < sampleMs) return
-    this.#usedBytes = this.memory.usedBytes()
-    this.#usedHeapShare = this.memory.usedHeapShare()
+    this.#usedBytes = this.memory.ownBytes()
+    const {used_heap_size: used, heap_size_limit: limit} = getHeapStatistics()
+    this.#usedHeapShare = used / limit
     this.#sampledAtMs = nowMs
   }
 

@@ -37,7 +37,7 @@ import {GetService} from './get-service.js'
 import {IndexService} from './index-service.js'
 import {LayoutChanges} from './layout-changes.js'
 import {type HttpSend, MasterProxy} from './master-proxy.js'
-import {MemoryGuard, processMemory} from './memory-guard.js'
+import {MemoryGuard} from './memory-guard.js'
 import {QueryService} from './query-service.js'
 import {ReadWatermark} from './read-watermark.js'
 import {ReplicaChoice} from './replica-choice.js'
@@ -120,7 +120,7 @@ export class Router {
     this.deletes = new DeleteService(parts)
     this.indexes = new IndexService(parts)
     this.limiter = new RequestLimiter(view, clock)
-    this.memory = new MemoryGuard(view, clock, processMemory(env.memory))
+    this.memory = new MemoryGuard(view, clock, env.memory)
     this.proxy = new MasterProxy(config.masters, send, env)
     const limits = new SlowLimits(view, env)
     this.requests = new RequestLog({

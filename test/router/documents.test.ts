@@ -917,7 +917,7 @@ test('the request limit counts requests with and without a query string', async 
 })
 
 test('when memory is nearly full, only small requests are accepted', () => {
-  const memory = {totalBytes: 1_000, usedBytes: () => 800, usedHeapShare: () => 0.5}
+  const memory = {totalBytes: () => 1_000, ownBytes: () => 800}
   const guard = new MemoryGuard(cluster.front.router.view, systemClock, memory)
   guard.admit(100)
   expect(() => guard.admit(101)).toThrow('memory usage have reached limit 900 before execute request')

@@ -4,7 +4,6 @@ import type {Env} from '../../../env/env.js'
 import type {Environment} from '../../../node/etcd-binary.js'
 import {type MigratedMetadata, migrateToEtcd} from '../../../node/etcd-migration.js'
 import {recoverEtcd} from '../../../node/etcd-recovery.js'
-import {isLocalAddress} from '../../../node/local-address.js'
 import {ownMaster} from '../../../node/own-master.js'
 import {proposal} from '../../session/changes/proposal.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
@@ -19,7 +18,7 @@ export interface MetadataMigration {
 
 /** Errors: see `migrateToEtcd`. */
 export function prepareMigration(env: Env, {name, ...request}: MetadataMigration): PreparedAction<MigratedMetadata> {
-  const master = ownMaster(request.config, name, isLocalAddress)
+  const master = ownMaster(request.config, name)
   const step = `move the embedded metadata of master ${master.name} to etcd`
   const subject = request.config.global.data[0] ?? ''
   return {
@@ -30,7 +29,7 @@ export function prepareMigration(env: Env, {name, ...request}: MetadataMigration
 
 /** Errors: see `recoverEtcd`. */
 export function prepareEtcdRecovery(env: Env, {name, ...request}: MetadataMigration): PreparedAction<MigratedMetadata> {
-  const master = ownMaster(request.config, name, isLocalAddress)
+  const master = ownMaster(request.config, name)
   const step = `remove all members from etcd but that of master ${master.name}`
   return {
     plan: proposal('master etcd recover', [{step, subject: request.config.global.data[0] ?? ''}], {

@@ -1,10 +1,11 @@
 /** Writes and removes mutes. Errors: USAGE for an unknown check, PARAM_ERROR, NOT_FOUND. */
 import {CodedError} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
-import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
-import {type Proposal, proposal} from '../../session/changes/proposal.js'
-import {checkOf} from '../diagnose.js'
-import {type MuteRequest, muteKey, muteRecord} from '../mutes.js'
+import {checkOf} from '../../diagnosis/diagnose.js'
+import {type MuteRequest, muteKey, muteRecord} from '../../diagnosis/mutes.js'
+import type {Change} from '../../session/changes/guarded-writer.js'
+import {proposal} from '../../session/changes/proposal.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
 
 export interface MuteRow {
   readonly code: string
@@ -13,11 +14,7 @@ export interface MuteRow {
   readonly until: string | null
 }
 
-export interface MuteChange {
-  readonly plan: Proposal
-  readonly row: MuteRow
-  apply(writer: GuardedWriter): Promise<unknown>
-}
+type MuteChange = PreparedAction<MuteRow>
 
 export async function muteFinding(meta: MetaReading, request: MuteRequest, nowMs: number): Promise<MuteChange> {
   const {code} = checkOf(request.code)
@@ -44,7 +41,6 @@ function changeOf(action: string, change: Change, row: MuteRow): MuteChange {
   const step = {step: `${action} ${of}`, subject: change.key, after: row.until}
   return {
     plan: proposal(action, [step], {needsApproval: false}),
-    row,
-    apply: (writer) => writer.apply(action, [change]),
+    apply: (writer) => writer.apply(action, [change]).then(() => ({rows: [row], source: null, warnings: []})),
   }
 }
