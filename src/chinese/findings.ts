@@ -199,8 +199,8 @@ export const findingsChinese = {
     'Vearch 会忽略不认识的配置项且不作提示，因此写错或过时的设置不起作用。Vearch 自带的配置文件里就有。',
   '{text}; {hint}': '{text}；{hint}',
   'insecure settings': '存在不安全配置',
-  'The configuration files that Vearch ships set signkey to "secret", which is also the password of root, and its masters let any server register. Set your own signkey, then change the password with vearchctl user passwd root, and block access to the masters from outside. A [tls] table encrypts HTTP, which carries passwords and the signkey, only with http = true; set it in the files of all nodes, and give clients https addresses.':
-    'Vearch 自带的配置文件把 signkey 设为 "secret"，它也是 root 的密码，而且 master 允许任何服务器注册。请设置自己的 signkey，再用 vearchctl user passwd root 修改密码，并禁止从外部访问 master。HTTP 会携带密码和 signkey，[tls] 表只有在 http = true 时才加密 HTTP；请在所有节点的文件中设置它，并让客户端使用 https 地址。',
+  'The configuration files that Vearch ships set signkey to "secret", which is also the password of root, and its masters let any server register. Set your own signkey before the first start, or later as "The signkey" in docs/accounts.md says: root keeps the old one as its password until that is changed too. Block access to the masters from outside. A [tls] table encrypts HTTP, which carries passwords and the signkey, only with http = true; set it in the files of all nodes, and give clients https addresses.':
+    'Vearch 自带的配置文件把 signkey 设为 "secret"，它也是 root 的密码，而且 master 允许任何服务器注册。请在第一次启动前设置自己的 signkey，或之后按 docs/accounts.md 中的“The signkey”操作：root 的密码在另行修改之前仍是旧的 signkey。请禁止从外部访问 master。HTTP 会携带密码和 signkey，[tls] 表只有在 http = true 时才加密 HTTP；请在所有节点的文件中设置它，并让客户端使用 https 地址。',
   'this default password is publicly known; with it, anyone can register servers':
     '这是公开的默认密码，任何人都可以用它注册服务器',
   'authentication is off: anyone who can reach a master can register servers':
@@ -239,7 +239,7 @@ export const findingsChinese = {
   'partition belongs to two spaces': '分区属于两个空间',
   'A partition belongs to one space. If two records list it, one was copied by hand, or the id was assigned twice: see VC114. The record of the partition names its space. Export what the other space has in partitions of its own, then delete that space with --purge; this partition stays.':
     '一个分区只属于一个空间。两条记录都列出它，说明其中一条是手工复制的，或编号被分配了两次：参见 VC114。分区的记录指明了它所属的空间。请先导出另一个空间自有分区中的数据，再用 --purge 删除该空间；此分区会保留。',
-  'listed by several spaces: {spaces}': '多个空间都列出了它：{spaces}',
+  'listed by several spaces: {spaces}[; it belongs to {owner}]': '多个空间都列出了它：{spaces}[；它属于 {owner}]',
   'damaged replica': '副本已损坏',
   'No stored copy of the replica matches its checksums: the disk is faulty, or power failed. A vearchctl server copies the replica from another one by itself if one responds. The repair removes the replica and adds it again, copied from the leader; it is refused for the last copy. If somebody deleted the files under a running server, it still has them open: move the replica to another server before it stops. Check the disk with `vearchctl partitions disk --verify`.':
     '该副本在磁盘上的所有数据都与校验和不符：磁盘故障，或曾断电。如有其他副本响应，vearchctl 服务器会自动从中复制。修复操作会移除该副本，再从主副本复制并重新添加；如果它是最后一份则拒绝。如果有人在服务器运行时删除了文件，服务器仍打开着这些文件：请在它停止之前把副本移到其他服务器。请用 `vearchctl partitions disk --verify` 检查磁盘。',

@@ -4,8 +4,8 @@ export const serversChinese = {
     'Vearch 的 master 会忽略封锁标记：它们仍会在此服务器上放置新副本',
   '{} is an old copy of the data of node {}: it lacks what the node acknowledged since':
     '{0} 是节点 {1} 数据的旧副本：缺少该节点此后确认的内容',
-  'put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace {} --to NEW. To go on with the copy all the same, for partitions that are nowhere else: vearchctl meta delete {}':
-    '请放回当前的目录；如果它已丢失，请用空目录启动服务器，并运行 vearchctl node replace {0} --to NEW。如果仍要使用该副本（用于别处没有的分区）：vearchctl meta delete {1}',
+  'put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace {} --to NEW. After that, a server on other ports can start with the copy, for partitions that are nowhere else. Only if all servers go back to copies of one moment, and lose all later writes: vearchctl meta delete {}':
+    '请放回当前的目录；如果它已丢失，请用空目录启动服务器，并运行 vearchctl node replace {0} --to NEW。之后，可以在其他端口上用该副本启动服务器，以取回别处没有的分区。仅当所有服务器都回到同一时刻的副本并放弃之后的全部写入时：vearchctl meta delete {1}',
   'node {} has no data in {}, where node {} had its replicas: if the disk is not mounted or the directory was moved, stop this server, put the directory back and start again; if the data is lost, run vearchctl node replace {} --to {}':
     '节点 {0} 在 {1} 中没有数据，而节点 {2} 的副本曾在那里：如果磁盘未挂载或目录被移走，请停止此服务器，放回该目录后再启动；如果数据已丢失，请运行 vearchctl node replace {3} --to {4}',
   '{}:{}: node {} of cluster {} answers instead': '{0}:{1}：应答的却是集群 {3} 的节点 {2}',
@@ -62,8 +62,8 @@ export const serversChinese = {
   'a new server cannot have the id {}: {}': '新服务器不能使用编号 {0}：{1}',
   '{} does not contain a valid node id': '{0} 中没有有效的节点编号',
   '{} belongs to cluster {}, but the configuration is for cluster {}': '{0} 属于集群 {1}，但配置的集群是 {2}',
-  'this copy cannot be used. Load the documents again, from a backup or their source. If the partition does not serve, first run: vearchctl partitions restore {} --empty --force=last-copy':
-    '此副本无法使用。请从备份或数据源重新加载文档。如果该分区不能提供服务，请先运行：vearchctl partitions restore {0} --empty --force=last-copy',
+  'this copy cannot be used. If vearchctl partitions quarantine lists one on another node, choose it with --node. Otherwise load the documents again, from a backup or their source. If the partition does not serve, first run: vearchctl partitions restore {} --empty --force=last-copy':
+    '此副本无法使用。如果 vearchctl partitions quarantine 列出了其他节点上的副本，请用 --node 选择它。否则请从备份或数据源重新加载文档。如果该分区不能提供服务，请先运行：vearchctl partitions restore {0} --empty --force=last-copy',
   'tls.metadata is set, but the etcd of this master does not use TLS yet':
     '已设置 tls.metadata，但此 master 的 etcd 尚未使用 TLS',
   'remove tls.metadata, start the master, run vearchctl master etcd secure, and set it again':

@@ -13,7 +13,7 @@ import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {EtcdMaintenance, type EtcdMember} from '../meta/etcd-store-maintenance.js'
 import {etcdAccess} from './etcd-address.js'
 import {authorityOf, type EtcdSpec, isPeerOf, urlOf} from './etcd-spec.js'
-import type {EtcdSupervisor} from './etcd-supervisor.js'
+import {type EtcdSupervisor, lostMember} from './etcd-supervisor.js'
 
 /** Where no other master answers in this time, a new cluster starts. */
 const questionMs = 1_000
@@ -26,7 +26,8 @@ type NewcomerEnv = Pick<Env, 'clock' | 'random' | 'disk' | 'log' | 'failpoints'>
 
 /**
  * Returns null if this member has joined or brings data of its own, or if no etcd of the other masters answers. Otherwise
- * it is a learner there, perhaps since a start that was interrupted.
+ * it is a learner there, perhaps since a start that was interrupted. Errors: META_UNREACHABLE if it is a voter there, but has lost its
+ * data.
  */
 export async function newcomerTo(
   env: NewcomerEnv,
@@ -42,10 +43,12 @@ export async function newcomerTo(
     const isThis = ({peerUrls}: EtcdMember) => peerUrls.some((url) => isPeerOf(spec, url))
     const members = await etcd.members({signal, timeoutMs: questionMs}).catch(() => [])
     const {isLearner = false, clientUrls = []} = members.find(isThis) ?? {}
-    if (members.length === 0 || (!isLearner && (hasData || clientUrls.length > 0))) {
+    if (members.length === 0 || (!isLearner && hasData)) {
       etcd.close()
       return null
     }
+    // A member has client URLs once it has run.
+    if (!isLearner && clientUrls.length > 0) throw lostMember(spec)
     const isEncrypted = (members.find(isThis) ?? members[0])?.peerUrls[0]?.startsWith('https:') === true
     if (!members.some(isThis)) await addLearner(env, etcd, urlOf(spec.host, spec.peerPort, isEncrypted), signal)
     // Others may have joined meanwhile.

@@ -323,17 +323,19 @@ export class EtcdSupervisor {
       })
     }
     const lastWords = this.#lastMessage()
-    if (lastWords.includes('has already been bootstrapped')) {
-      const detail = sentence`the other masters know this one as a member of etcd, but its data is gone`
-      const hint = sentence`put its data directory back. If that is lost, run vearchctl master members remove ${this.spec.name} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help`
-      return new CodedError('META_UNREACHABLE', detail, {hint})
-    }
+    if (lastWords.includes('has already been bootstrapped')) return lostMember(this.spec)
     const errorName = /crc mismatch|corrupt/i.test(lastWords) ? 'DATA_CORRUPT' : 'META_UNREACHABLE'
     return new CodedError(errorName, `etcd ${reason} ${earlyDeathsMax} times in a row: ${lastWords}`, {
       hint: 'for its last messages, search the log of this master for etcd.log',
       facts: {lastLines: [...this.#lastLines]},
     })
   }
+}
+
+export function lostMember({name}: EtcdSpec): CodedError {
+  const detail = sentence`the other masters know this one as a member of etcd, but its data is gone`
+  const hint = sentence`put its data directory back. If that is lost, run vearchctl master members remove ${name} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help`
+  return new CodedError('META_UNREACHABLE', detail, {hint})
 }
 
 function lostHint(restartMarker: string): string {

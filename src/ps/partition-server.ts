@@ -259,7 +259,7 @@ export class PartitionServer {
     const {rpc_port, raft_heartbeat_port, raft_replicate_port} = config.ps
     const [first = ''] = data
     const known = await readIdentity(env.disk, first, cluster)
-    await assertIdentity(env.disk, first, known, namedId)
+    await assertIdentity(env.disk, config.global, known, namedId)
     await assertPortsFree(env.network, listenHost, [
       {name: 'ps.rpc_port', port: rpc_port},
       {name: 'ps.raft_heartbeat_port', port: raft_heartbeat_port},

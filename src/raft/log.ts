@@ -100,9 +100,12 @@ export function newEntries(log: RaftLog, entries: readonly Entry[]): readonly En
   return at < 0 ? [] : entries.slice(at)
 }
 
+/** A leader commits only what a follower has acknowledged, so one that breaks this invariant has lost a part of its log. */
+export const commitInvariant = 'only entries that are there are committed'
+
 export function commitTo(log: RaftLog, index: number): boolean {
   if (index <= log.commit) return false
-  assert(index <= log.termIndex.lastIndex, 'only entries that are there are committed')
+  assert(index <= log.termIndex.lastIndex, commitInvariant)
   log.commit = index
   return true
 }

@@ -1,7 +1,7 @@
-/** One flipped byte in the log of a real server: the other partitions serve, and an operator opens the damaged one. */
-import {rm} from 'node:fs/promises'
+/** A cut log, and one flipped byte in the log of a real server. */
+import {readdir, readFile, rm, truncate} from 'node:fs/promises'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {afterAll, beforeAll, describe, expect, it, onTestFinished} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
 import {damageRecord, withoutBuilds} from '../harness/damaged-record.js'
 import {runCli, runJson} from '../harness/run-cli.js'
@@ -9,6 +9,33 @@ import {until} from '../harness/until.js'
 
 const at = {db_name: 'db', space_name: 'space'}
 const count = 40
+
+it.each(['SIGKILL', 'SIGTERM'] as const)(
+  'a follower whose log is cut after %s is restored from its leader',
+  async (signal) => {
+    const cluster = await TestCluster.start({masters: 1, ps: 3, routers: 1, embedded: true})
+    onTestFinished(() => cluster.stop())
+    const run = async (...words: string[]) => (await runJson([...words, '--conf', cluster.conf])).body.data?.[0]
+    await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 3, dimension: 2, ...withoutBuilds})
+    for (let index = 0; index < count; index++)
+      await cluster.ask('POST', '/document/upsert', {...at, documents: [{_id: `d${index}`, v: [index, 0]}]})
+    const isEqual = async () => (await run('partitions', 'verify', '--deep'))?.verdict === 'equal'
+    await until('all replicas have all writes', isEqual)
+    const leader = (await run('partitions', 'list'))?.leader
+    const ids = await Promise.all(cluster.servers.map(({data}) => readFile(join(data, 'server_meta.txt'), 'utf8')))
+    const follower = cluster.servers[ids.findIndex((text) => JSON.parse(text).Id !== leader)]
+    if (follower === undefined) throw new Error('there is a follower')
+    await follower.process.end(signal)
+    const raft = join(follower.data, 'raft')
+    const segment = join(raft, String((await readdir(raft)).findLast((name) => name.endsWith('.wal'))))
+    await truncate(segment, (await readFile(segment)).indexOf('d30'))
+    follower.process.start()
+    await follower.process.whenReady()
+    await until('it has all writes again', isEqual, 60_000)
+    await cluster.ask('POST', '/document/upsert', {...at, documents: [{_id: 'later', v: [0, 1]}]})
+    await until('it follows again', async () => (await runCli(['health', '--conf', cluster.conf])).code === 0)
+  },
+)
 
 describe('a server whose log has one damaged record', () => {
   let cluster: TestCluster

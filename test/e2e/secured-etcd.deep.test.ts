@@ -173,6 +173,19 @@ describe('the etcd of three masters with [tls]', () => {
     expect([body.data?.map(({role}) => role).sort(), failures]).toEqual([['follower', 'follower', 'leader'], []])
   })
 
+  it('takes a master back that has lost its disk, once its member is removed', async () => {
+    const lost = cluster.masters.slice(2)
+    await loseDisks(lost)
+    const tried = await runCli(['node', 'start', 'master', '--master', 'm3', '--conf', confOf('m3')])
+    expect(tried.stderr).toContain('vearchctl master members remove m3')
+    expect((await run('master', 'members', 'remove', 'm3', '--yes')).body.error).toBeUndefined()
+    for (const {process} of lost) {
+      process.start()
+      await process.whenReady()
+    }
+    await expectClosed()
+  })
+
   it('is restored from a snapshot after all masters have lost their disks', async () => {
     isWriting = false
     await writer

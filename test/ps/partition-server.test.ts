@@ -263,10 +263,18 @@ describe('a start is refused, and nothing on disk is changed, when', () => {
     expect(await readFile(meta, 'utf8')).toBe('{"Id":7,"ClusterName":"other"}')
   })
 
-  it('there are partitions, but no node id', async () => {
-    await mkdir(join(root, 'data', '4'), {recursive: true})
-    await expect(server({data: root}).start()).rejects.toThrow('contains data of a server whose id is missing')
-    expect(await filesOf(root)).toEqual(['data'])
+  it('only the file with the node id is missing, until it is written as the hint says', async () => {
+    const first = await started()
+    await first.stop()
+    await mkdir(join(root, 'data', 'data', '4'), {recursive: true})
+    const meta = join(root, 'data', 'server_meta.txt')
+    await rm(meta)
+    const {detail, hint} = await server()
+      .start()
+      .catch((thrown) => thrown)
+    expect(detail).toContain('contains data of a server whose id is missing')
+    await writeFile(meta, String(/\{.*\}/.exec(hint)).replace(':N,', `:${first.nodeId},`))
+    expect((await started()).nodeId).toBe(first.nodeId)
   })
 
   it('another process has the data', async () => {

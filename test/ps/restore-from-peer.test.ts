@@ -235,8 +235,26 @@ describe('a replica whose log has lost entries', () => {
     await first.stop()
     await disk.remove(`${root}/raft`)
     const after = await started(disk)
-    expect(() => after.partition()).toThrow('the log ends earlier')
-    expect(await disk.list(`${root}/data/1/checkpoints`)).toEqual(['0', '11'])
+    expect(await idsIn(after.partition())).toEqual(documents(10))
+  })
+
+  it.each([
+    ['opens by itself after a clean stop', 'stop'],
+    ['waits for an operator after a crash', 'kill'],
+  ])('that was cut before its checkpoint, and has no other replica, %s', async (_, ending) => {
+    const disk = new SimDisk(new SeededRandom(1))
+    const first = await started(disk)
+    const end = (await disk.readFile(await segmentOf(disk)))?.findLastIndex((byte) => byte !== 0) ?? 0
+    await write(first, 0, 10)
+    await (ending === 'stop' ? first.stop() : first.partition().flush())
+    const left = disk.fork()
+    left.damage(await segmentOf(left), (bytes) => bytes.subarray(0, end + 100))
+    const after = await started(left)
+    if (ending === 'kill') {
+      expect(() => after.partition()).toThrow('partitions salvage 1')
+      await after.partitions.salvage(one, true)
+    }
+    expect(await idsIn(after.partition())).toEqual(documents(10))
   })
 
   it('opens at once if a checkpoint has what is lost', async () => {

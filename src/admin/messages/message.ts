@@ -11,6 +11,7 @@
  * - `node {node} is down` names a parameter. A list is shown with commas, a missing value as a dash.
  * - `{count|partition|partitions}` is a word that depends on a number, or on the length of a list.
  * - `3 replicas[ on {nodes}]`: the part in brackets is left out if one of its parameters is missing or an empty list.
+ *   Brackets without a parameter, as in `[tls]`, are text.
  * - A message with the parameter `state` may have a text of its own for one state: `health.node.failed` for `health.node`.
  */
 export type Plain = string | number | bigint | boolean | null | readonly (string | number)[]
@@ -60,7 +61,7 @@ export function messageText({id, parameters}: Message, catalogue: Catalogue = {}
   })
 }
 
-const optional = /\[([^\]]*)\]/g
+const optional = /\[([^\]{]*\{[^\]]*)\]/g
 const place = /\{(\w+)(?:\|([^|}]*)\|([^|}]*))?\}/g
 
 function isNothing(value: Plain): boolean {

@@ -9,6 +9,9 @@
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
+import {commitInvariant} from '../../raft/log.js'
+import type {LogDamage} from '../../raftstore/wal/log-damage.js'
+import {inUnusedTerm} from '../../raftstore/wal/open-shared-log.js'
 import type {GroupDamage} from '../../raftstore/wal/survey.js'
 import type {LogLoss} from '../../rpc/ps-messages.js'
 import {adoptCleanStop} from '../conversion/old-states.js'
@@ -19,6 +22,24 @@ import {continueAfter, type PeerRestoreParts, restoreFromLeader} from './restore
 
 export interface DamagedReplicaParts extends PeerRestoreParts {
   readonly files: PartitionFiles
+}
+
+/**
+ * Records a log that was cut after it had been written, as by an incomplete copy, which looks like a torn last write. It shows in
+ * the `failure` that a leader's heartbeat causes, or in a checkpoint beyond the log's end that cannot be a leader's snapshot:
+ * that of a clean stop, or of the only voter.
+ */
+export async function noteCutLog(parts: DamagedReplicaParts, damage: LogDamage, failure: Error | null): Promise<void> {
+  const {id, log, files, host} = parts
+  if (damage.of(id) !== null) return
+  const [newest] = await parts.checkpoints.list()
+  const image = (newest?.appliedIndex ?? 0) > log.lastIndex ? await newestImage(parts) : null
+  const isOwn = image?.membership?.voters.join() === String(host.nodeId)
+  const applied = isOwn ? image.appliedIndex : ((await files.readStop())?.appliedIndex ?? 0)
+  if (applied <= log.lastIndex && failure?.message !== commitInvariant) return
+  await log.saveHardState({...log.hardState, ...inUnusedTerm(Math.max(log.hardState.term, image?.term ?? 0))})
+  await damage.cut(id)
+  parts.events.error('partition.log.cut', {lastIndex: log.lastIndex})
 }
 
 /**

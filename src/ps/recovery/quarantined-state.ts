@@ -87,7 +87,7 @@ export async function firstStateIn(
   // The caller gives up its present replica for this state.
   await found.verify?.().catch((cause) => {
     const {errorName, detail} = toCodedError(cause)
-    const hint = sentence`this copy cannot be used. Load the documents again, from a backup or their source. If the partition does not serve, first run: vearchctl partitions restore ${id} --empty --force=last-copy`
+    const hint = sentence`this copy cannot be used. If vearchctl partitions quarantine lists one on another node, choose it with --node. Otherwise load the documents again, from a backup or their source. If the partition does not serve, first run: vearchctl partitions restore ${id} --empty --force=last-copy`
     throw errorName === 'DATA_CORRUPT' ? new CodedError(errorName, detail, {hint, cause}) : cause
   })
   const canReplay =

@@ -25,7 +25,7 @@ import type {LogLoss} from '../../rpc/ps-messages.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
 import type {FirstState} from '../checkpoint/partition-backup.js'
 import {type ConvertedReplica, ReplicaConversion} from '../conversion/replica-conversion.js'
-import {acceptLoss, type DamagedReplicaParts, lossFor, repairLogLoss} from '../recovery/log-loss.js'
+import {acceptLoss, type DamagedReplicaParts, lossFor, noteCutLog, repairLogLoss} from '../recovery/log-loss.js'
 import {forgetLog, listQuarantined, quarantine} from '../recovery/quarantine.js'
 import {firstStateIn} from '../recovery/quarantined-state.js'
 import {restoreFromPeer} from '../recovery/restore-from-peer.js'
@@ -373,8 +373,9 @@ export class ReplicaLifecycle {
     if (this.stopping.aborted || !isWanted()) return
     if (this.#partition !== null && this.#partition.failure === null) return
     try {
+      const failure = this.#partition?.failure ?? null
       await this.#close()
-      await this.#openOrRestore()
+      await this.#openOrRestore(failure)
     } catch (thrown) {
       if (this.isConverting) return
       const {clock, log} = this.host.env
@@ -392,10 +393,10 @@ export class ReplicaLifecycle {
    * If its images are rejected, the first attempt only fails, because the other members may not be reachable yet when a server
    * starts. A second rejection leads to a restore from a peer.
    */
-  async #openOrRestore(): Promise<void> {
+  async #openOrRestore(failure: Error | null): Promise<void> {
     const wasRefused = this.#failure?.error.errorName === 'DATA_CORRUPT'
     try {
-      await this.#open({mayFetch: wasRefused})
+      await this.#open({mayFetch: wasRefused, failure})
     } catch (thrown) {
       const damagedEntry = Number(toCodedError(thrown).facts.entry ?? 0)
       if (damagedEntry > 0) await this.host.damage?.suspect()
@@ -466,9 +467,9 @@ export class ReplicaLifecycle {
 
   /**
    * `mayFetch`: a replica whose log has lost something may ask the other members, which can take long. `isAlone`: it has no other
-   * members any more.
+   * members any more. `failure` is why it has just been closed.
    */
-  async #open({mayFetch = false, isAlone = false} = {}): Promise<PartitionReplica> {
+  async #open({mayFetch = false, isAlone = false, failure = null as Error | null} = {}): Promise<PartitionReplica> {
     const {id, files, host} = this
     if (this.listedSpace !== null) await unshelve(host, files, this.listedSpace)
     const isThere = !(await files.isDiscarded()) && ((await files.hasSpace()) || (await this.#remake()))
@@ -480,6 +481,7 @@ export class ReplicaLifecycle {
     }
     if (this.isConverting) throw this.failure
     await this.#restoreParts().checkpoints.recover()
+    if (host.damage !== undefined) await noteCutLog(this.#restoreParts(), host.damage, failure)
     const damage = host.damage?.of(id) ?? null
     const lostThrough =
       damage === null

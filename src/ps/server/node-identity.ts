@@ -12,6 +12,7 @@
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
+import type {Config} from '../../config/config.js'
 import {type NodeId, nodeId} from '../../entity/ids.js'
 import {joined, sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
@@ -112,24 +113,36 @@ export function raftDirectory(directory: string): string {
   return join(directory, 'raft')
 }
 
+type Place = Pick<Config['global'], 'name' | 'data'>
+
 /**
- * Checks that the directory belongs to the named node, if one is named, or is unused. Partitions without an id
- * belonged to an unknown node, and a server with a new id would put them all into quarantine. Errors: GUARD_FAILED.
+ * Checks that the data belongs to the named node, if one is named, or is unused. If only the file with the id is missing,
+ * a new id would put intact replicas into quarantine. Errors: GUARD_FAILED.
  */
-export async function assertIdentity(disk: Disk, directory: string, known: NodeId | null, named?: NodeId) {
-  const otherwise = 'or keep this directory as it is and start with another, empty one.'
+export async function assertIdentity(disk: Disk, {name, data}: Place, known: NodeId | null, named?: NodeId) {
+  const [directory = ''] = data
   if (known !== null) {
     if (known === (named ?? known)) return
     throw refused(
       `${directory} belongs to node ${known}, so it cannot be used for node ${named}`,
-      `Omit --node-id, ${otherwise}`,
+      'Omit --node-id, or keep this directory as it is and start with another, empty one.',
     )
   }
-  if (
-    (await partitionsOnDisk(disk, [directory])).length > 0 ||
-    (named !== undefined && (await hasLog(disk, directory)))
+  for (const other of data.slice(1))
+    if (await disk.exists(identityPath(other)))
+      throw refused(
+        `${other} has the id of this server, but is not its first directory`,
+        'Put it first in global.data.',
+      )
+  const hasPartitions = (await partitionsOnDisk(disk, data)).length > 0
+  const isLogThere = await hasLog(disk, directory)
+  // Without the log, no id could be used again, and partitions restore can take the replicas from quarantine.
+  const isRefused = named === undefined ? hasPartitions && isLogThere : hasPartitions || isLogThere
+  if (!isRefused) return
+  throw refused(
+    `${directory} contains data of a server whose id is missing`,
+    `Put ${fileName} back. If it is lost, write {"Id":N,"ClusterName":${JSON.stringify(name)}} into it, where N is the id that this server had: see its log, or vearchctl node list.`,
   )
-    throw refused(`${directory} contains data of a server whose id is missing`, `Restore ${fileName}, ${otherwise}`)
 }
 
 /** Returns the node's id; if there is none, allocates one and writes it to disk first. */

@@ -66,7 +66,7 @@ export async function assertCurrent(
     'DATA_CORRUPT',
     sentence`${directory} is an old copy of the data of node ${node}: it lacks what the node acknowledged since`,
     {
-      hint: sentence`put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace ${node} --to NEW. To go on with the copy all the same, for partitions that are nowhere else: vearchctl meta delete ${shellWord(key)}`,
+      hint: sentence`put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace ${node} --to NEW. After that, a server on other ports can start with the copy, for partitions that are nowhere else. Only if all servers go back to copies of one moment, and lose all later writes: vearchctl meta delete ${shellWord(key)}`,
     },
   )
 }

@@ -70,11 +70,19 @@ export class LogDamage {
   /** The group has everything again, or an operator has accepted the loss. */
   healed(id: PartitionId): Promise<void> {
     return this.#turns.run(async () => {
-      if (!this.#groups.has(id)) return
-      const left = [...this.#groups.values()].filter(({group}) => group !== id)
-      await writeDamage(this.disk, this.directory, {groups: left, replacing: null})
-      this.#groups = new Map(left.map((damage) => [damage.group, damage]))
+      if (this.#groups.has(id)) await this.#store([...this.#groups.values()].filter(({group}) => group !== id))
     })
+  }
+
+  /** The group lacks the end of its log, which the log itself does not show. */
+  cut(group: PartitionId): Promise<void> {
+    const damage = {group, lost: [], through: 0, mayLackEntries: true}
+    return this.#turns.run(() => this.#store([...this.#groups.values(), damage]))
+  }
+
+  async #store(groups: readonly GroupDamage[]): Promise<void> {
+    await writeDamage(this.disk, this.directory, {groups, replacing: null})
+    this.#groups = new Map(groups.map((damage) => [damage.group, damage]))
   }
 
   /** Whether damage was found since the start, so that the next start checks every record. */

@@ -165,7 +165,7 @@ async function copyGroup(survey: Survey, group: GroupState, to: GroupLog): Promi
 }
 
 /** The promises of a member that may have forgotten its last votes: it skips every term in which it may have voted. */
-function inUnusedTerm(term: number): Pick<StoredHardState, 'term' | 'vote'> {
+export function inUnusedTerm(term: number): Pick<StoredHardState, 'term' | 'vote'> {
   return {term: term + forgottenElectionsMax, vote: 0}
 }
 

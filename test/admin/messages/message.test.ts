@@ -8,6 +8,7 @@ const say = texts({
   'test.unreadable': '{count} {count|partition|partitions} cannot be read: {examples}',
   'test.dead': '{dead|node|nodes} {dead} {dead|is|are} down',
   'test.up': '{live} of {wanted} up[; down: {dead}]',
+  'test.table': '[tls] is set[ in {file}]',
   'test.partition': 'partition {id}[ of {space}] is {state}',
   'test.partition.orphan': 'partition {id} belongs to no space',
   'test.reason': 'the value cannot be read: {reason}',
@@ -15,6 +16,7 @@ const say = texts({
 
 test.each<[string, Message, string]>([
   ['parameters', say('test.lag', {node: 3, lag: 12n}), 'node 3 is 12 log entries behind'],
+  ['brackets without a parameter', say('test.table', {file: null}), '[tls] is set'],
   ['one', say('test.unreadable', {count: 1, examples: [7]}), '1 partition cannot be read: 7'],
   ['many', say('test.unreadable', {count: 2, examples: [7, 8]}), '2 partitions cannot be read: 7, 8'],
   ['none', say('test.lag', {node: 3, lag: 0n}), 'node 3 is 0 log entries behind'],

@@ -21,7 +21,7 @@ export const vc117 = doctorCheck({
   *check({disks, metadata}) {
     const {cluster} = metadata.keys
     const last = Number(metadata.sequences.get('node')?.value ?? 0)
-    for (const disk of disks) {
+    for (const [at, disk] of disks.entries()) {
       if (!disk.answered) continue
       const {identity, partitions} = disk.value
       const path = disk.source.from === 'disk' ? disk.source.path : ''
@@ -32,7 +32,9 @@ export const vc117 = doctorCheck({
         next: shellCommand`vearchctl node preflight --data-dir ${path}`,
       })
       if (identity === null) {
-        if (partitions.length > 0) yield found(say('VC117.nobody', {count: partitions.length}))
+        // Only the first directory of a server has the file.
+        const isFurther = disks.slice(0, at).some((earlier) => earlier.answered && earlier.value.identity !== null)
+        if (partitions.length > 0 && !isFurther) yield found(say('VC117.nobody', {count: partitions.length}))
       } else if (identity.cluster !== cluster) yield found(say('VC117', {theirs: identity.cluster, cluster}))
       else if (identity.node > last) yield found(say('VC117.beyond', {node: identity.node, last}))
     }

@@ -21,7 +21,7 @@ export const vc130 = doctorCheck({
   severity: 'warning',
   title: 'insecure settings',
   explanation:
-    'The configuration files that Vearch ships set signkey to "secret", which is also the password of root, and its masters let any server register. Set your own signkey, then change the password with vearchctl user passwd root, and block access to the masters from outside. A [tls] table encrypts HTTP, which carries passwords and the signkey, only with http = true; set it in the files of all nodes, and give clients https addresses.',
+    'The configuration files that Vearch ships set signkey to "secret", which is also the password of root, and its masters let any server register. Set your own signkey before the first start, or later as "The signkey" in docs/accounts.md says: root keeps the old one as its password until that is changed too. Block access to the masters from outside. A [tls] table encrypts HTTP, which carries passwords and the signkey, only with http = true; set it in the files of all nodes, and give clients https addresses.',
   needs: ['config'],
   restsOnAnswers: true,
   *check({config}) {

@@ -26,7 +26,7 @@ function onDisk(snapshot: ClusterSnapshot, disk: ClusterSnapshot['disks'][number
   if (!disk.answered) return [{check: 'identity', verdict: 'refused', detail: disk.noAnswer.detail}]
   const {identity, partitions} = disk.value
   if (identity === null && partitions.length > 0)
-    return [{check: 'identity', verdict: 'refused', detail: 'there are partitions, but server_meta.txt is missing'}]
+    return [{check: 'identity', verdict: 'harm', detail: 'server_meta.txt is missing, so no partition would be loaded'}]
   if (identity === null)
     return [{check: 'identity', verdict: 'note', detail: 'no node id yet; a new one would be assigned'}]
   const {node, cluster} = identity

@@ -75,7 +75,7 @@ export async function registrationPlan(session: Session, request: RegisterReques
   const {disk} = session.env
   const cluster = await session.cluster()
   const known = await readIdentity(disk, directory, cluster)
-  if (namedId !== null) await assertIdentity(disk, directory, known, namedId)
+  if (namedId !== null) await assertIdentity(disk, {name: cluster, data: [directory]}, known, namedId)
   const {ip, master} = await addressAtMaster(session)
   const {keys} = await session.reading()
   const objections = [
