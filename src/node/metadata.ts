@@ -2,7 +2,7 @@
 import {join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
 import type {Env} from '../env/env.js'
-import type {CodedError} from '../errors/coded-error.js'
+import {CodedError} from '../errors/coded-error.js'
 import {platformError} from '../errors/platform-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import type {MetaStore} from '../meta/store.js'
@@ -80,9 +80,11 @@ export function embeddedDirectory({global}: Config): string {
 async function existingMetadata({disk}: Env, config: Config, {name}: MasterConfig): Promise<MetadataFacts['existing']> {
   const data = config.global.data[0] ?? ''
   if (await disk.exists(embeddedDirectory(config))) return 'embedded'
-  const [own, vearchData] = await Promise.all([
-    disk.exists(join(data, 'etcd', name)),
-    disk.exists(join(data, 'member')),
-  ])
-  return own || vearchData ? 'managed' : null
+  const members = await disk.list(join(data, 'etcd'))
+  if (members.includes(name) || (await disk.exists(join(data, 'member')))) return 'managed'
+  // Several masters may share this directory, and `m1.old` is a copy of this one's.
+  if (config.masters.length > 1 || members.every((other) => other.startsWith(name))) return null
+  throw new CodedError('CONFIG_ERROR', `${data} has the metadata of master ${members.join(', ')}, not of ${name}`, {
+    hint: `give the master its former name; to begin with empty metadata, move ${join(data, 'etcd')} away`,
+  })
 }

@@ -74,6 +74,13 @@ describe('a start is refused', () => {
     expect(refusal).toMatchObject({code, output: expect.stringContaining(message)})
   })
 
+  it('with the metadata of a master of another name', async () => {
+    const [api_port = 0, etcd_peer_port = 0, etcd_client_port = 0] = await freePorts(3)
+    const home = await configure('renamed', {api_port, etcd_peer_port, etcd_client_port})
+    await mkdir(join(home.data, 'etcd', 'former', 'member'), {recursive: true})
+    expect((await start('master', home)).output).toContain('has the metadata of master former, not of m1')
+  })
+
   it('with a node id that is in use at another port', async () => {
     const home = await configure('copy')
     // Copies everything except the lock file of the running process, like a copy on another machine.

@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, describe, expect, it} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
 import {DataDirectories} from '../../src/ps/server/data-directories.js'
-import {takeIdentity} from '../../src/ps/server/node-identity.js'
+import {assertIdentity, takeIdentity} from '../../src/ps/server/node-identity.js'
 import {testEnv} from './fixtures.js'
 
 let root: string
@@ -95,6 +95,12 @@ describe('the node id and the raft log on disk', () => {
 })
 
 describe('data directories', () => {
+  it('are refused if the one with the node id is not the first', async () => {
+    await takeIdentity(testEnv, root, 'vearch', async () => 3)
+    const place = {name: 'vearch', data: [join(root, 'second'), root]}
+    await expect(assertIdentity(systemDisk, place, null)).rejects.toMatchObject({hint: 'Put it first in global.data.'})
+  })
+
   it('are created and locked', async () => {
     const paths = [join(root, 'a'), join(root, 'b', 'c')]
     const [first, second] = [new DataDirectories(systemDisk, paths), new DataDirectories(systemDisk, paths)]

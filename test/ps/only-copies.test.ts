@@ -52,14 +52,6 @@ it.each<[string, StrandedData, string[]]>([
     ],
   ],
   [
-    'when the metadata cannot be read',
-    {...stranded([1], [1]), registration: null},
-    [
-      keep('partitions 1, 2'),
-      'To see which of them have replicas on other servers: vearchctl partitions list --node 1',
-    ],
-  ],
-  [
     'nothing',
     stranded(),
     ['/data contains no partitions. Keep it anyway, and start with another, empty directory (--data-dir).'],
@@ -73,6 +65,6 @@ it.each<[string, StrandedData, string[]]>([
 
 it('the advice names ten partitions and counts the rest', () => {
   const partitions: PartitionId[] = Array.from({length: 300}, (_, at) => partitionId(at + 1))
-  const told = String(keepData({directories: ['/data'], node, partitions, registration: null}))
+  const told = String(keepData({directories: ['/data'], node, partitions, registration: {spaces: []}}))
   expect(told).toContain('contains partitions 1, 2, 3, 4, 5, 6, 7, 8, 9, 10 and 290 more.')
 })

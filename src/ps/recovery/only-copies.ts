@@ -17,8 +17,8 @@ export interface StrandedData {
   readonly node: NodeId
   /** The partitions that are on disk. */
   readonly partitions: readonly PartitionId[]
-  /** The masters' view of these partitions; null if they were not asked. */
-  readonly registration: Pick<Registration, 'spaces'> | null
+  /** The masters' view of these partitions. */
+  readonly registration: Pick<Registration, 'spaces'>
 }
 
 interface Copies {
@@ -54,17 +54,14 @@ export async function withAdvice(
 
 /** Returns a hint of several lines: what must not be done, which partitions other servers have, and how to continue. */
 export function keepData(data: StrandedData): Text {
-  const {registration, partitions, directories} = data
+  const {partitions, directories} = data
   if (partitions.length === 0) {
     return sentence`${directories.join(', ')} contains no partitions. Keep it anyway, and start with another, empty directory (--data-dir).`
   }
-  return joined(
-    [keep(data), ...(registration === null ? notAsked(data) : advice(data, copiesOf(data, registration)))],
-    '\n',
-  )
+  return joined([keep(data), ...advice(data, copiesOf(data))], '\n')
 }
 
-function copiesOf({node, partitions}: StrandedData, {spaces}: Pick<Registration, 'spaces'>): Copies {
+function copiesOf({node, partitions, registration: {spaces}}: StrandedData): Copies {
   const replicas = new Map(
     spaces.flatMap((space) => everyPartition(space).map(({id, replicas = []}) => [id, replicas])),
   )
@@ -83,10 +80,6 @@ function copiesOf({node, partitions}: StrandedData, {spaces}: Pick<Registration,
 
 function keep({directories, partitions}: StrandedData): Text {
   return sentence`Do not delete, empty or reuse ${directories.join(', ')}, which contains ${named(partitions)}. Keep it as it is, and make a backup copy.`
-}
-
-function notAsked({node}: StrandedData): Text[] {
-  return [sentence`To see which of them have replicas on other servers: vearchctl partitions list --node ${node}`]
 }
 
 function advice({node}: StrandedData, {elsewhere, halved, onlyHere, unlisted}: Copies): Text[] {

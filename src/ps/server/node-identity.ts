@@ -14,12 +14,11 @@ import {join} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {Config} from '../../config/config.js'
 import {type NodeId, nodeId} from '../../entity/ids.js'
-import {joined, sentence} from '../../entity/sentence.js'
+import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
-import {keepData} from '../recovery/only-copies.js'
 import {writeJson} from '../replica/json-file.js'
 import {partitionsOnDisk} from '../replica/partition-files.js'
 
@@ -81,13 +80,7 @@ async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFil
   if (isWhole) return
   const found = mark === null ? 'is missing' : 'belongs to another node'
   throw new CodedError('DATA_CORRUPT', `the raft log of node ${Id} ${found}: ${raftDirectory(directory)}`, {
-    hint: joined(
-      [
-        sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, start a server on a new, empty directory (--data-dir), and then run: vearchctl node replace ${Id} --to NEW`,
-        keepData({directories: [directory], node: nodeId(Id), partitions, registration: null}),
-      ],
-      '\n',
-    ),
+    hint: sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID brings back those that had no other replica, and vearchctl node replace ${Id} --to NEW the others`,
   })
 }
 

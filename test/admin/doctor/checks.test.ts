@@ -1352,6 +1352,9 @@ test('a full server passes on what others can lead, and has to give up an only r
   expect(nextFor((cluster) => cluster.changeInfo(2, 2, {unconfirmed_by: [nodeId(1)]}))).toBe(
     'vearchctl partitions disk --node 1',
   )
+  const error = 'partition_resource_exhausted:no room'
+  const closeAll = (cluster: ClusterFixture) => [1, 2, 3].map((node) => cluster.changeInfo(node, 1, {error}))
+  expect(nextFor(closeAll)).toBe('vearchctl partitions disk --node 1')
   const loseLeader = (cluster: ClusterFixture) => {
     for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0})
   }
