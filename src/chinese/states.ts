@@ -154,8 +154,8 @@ export const statesChinese = {
     '其日志中还有 {writes} 次写入，恢复时会重放',
   'if its documents were not deleted on purpose, restore a backup of the space or load them again':
     '如果它的文档不是有意删除的，请恢复该空间的备份或重新导入',
-  'no server has another copy: if a data directory of its server is not mounted, mount it and restart the server; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents':
-    '没有服务器有其他副本：如果其服务器的某个数据目录未挂载，请挂载后重启该服务器；否则请恢复该空间的备份，或接受丢失，让该分区从没有文档的状态开始',
+  'no server has another copy: if a data directory of its server is not mounted, mount it and restart the server; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents. Damaged replicas then go into quarantine, where partitions restore may find an intact checkpoint':
+    '没有服务器有其他副本：如果其服务器的某个数据目录未挂载，请挂载后重启该服务器；否则请恢复该空间的备份，或接受丢失，让该分区从没有文档的状态开始。受损的副本随后会移入隔离区，partitions restore 可能在那里找到完好的检查点',
   'its server was replaced, and no other one has a copy: if the old data directory still exists, start a server on it; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents':
     '它的服务器已被替换，其他服务器也没有副本：如果旧数据目录仍在，请在其上启动服务器；否则请恢复该空间的备份，或接受丢失，让该分区从没有文档的状态开始',
   'the state of partition {id} is unknown: etcd does not respond, and the servers disagree with its records as of {at}':

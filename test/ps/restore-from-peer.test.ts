@@ -257,6 +257,17 @@ describe('a replica whose log has lost entries', () => {
     expect(await idsIn(after.partition())).toEqual(documents(10))
   })
 
+  it('is salvaged if the checkpoint of its clean stop is gone as well', async () => {
+    const disk = new SimDisk(new SeededRandom(1))
+    const first = await started(disk)
+    await write(first, 0, 10)
+    await first.stop()
+    for (const path of ['raft', 'data/1/checkpoints/11']) await disk.remove(`${root}/${path}`)
+    const after = await started(disk)
+    await after.partitions.salvage(one, true)
+    expect(await idsIn(after.partition())).toEqual([])
+  })
+
   it('opens at once if a checkpoint has what is lost', async () => {
     const disk = new SimDisk(new SeededRandom(1))
     const donor = await started(disk)

@@ -72,7 +72,10 @@ export async function repairLogLoss(
     )
   }
   // In a group of two, the other member has no quorum without this one.
-  const advice = others.length === 1 ? `. If it has no leader: vearchctl partitions salvage ${id}` : ''
+  const advice =
+    others.length === 1
+      ? `. If it has no leader: vearchctl partitions salvage ${id}`
+      : `. If most replicas have a damaged log: vearchctl partitions restore ${id}`
   if (!mayFetch) throw new CodedError('DATA_CORRUPT', `${lost}; it will be restored from its leader${advice}`)
   await restoreFromLeader(parts, signal).catch((cause: unknown) => {
     signal.throwIfAborted()

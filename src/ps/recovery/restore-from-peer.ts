@@ -108,7 +108,8 @@ async function fromAnyMember(
       return
     } catch (thrown) {
       signal.throwIfAborted()
-      faults.push(`node ${node}: ${toCodedError(thrown).message}`)
+      // The error of a damaged member quotes this one's, so the text would grow with every attempt.
+      faults.push(`node ${node}: ${toCodedError(thrown).message.replace(/; restoring it from .*/s, '')}`)
     }
   }
   throw new CodedError('DATA_CORRUPT', faults.length === 0 ? 'the partition has no other replica' : faults.join('; '))

@@ -310,6 +310,8 @@ export class ReplicaLifecycle {
     await this.#close()
     await this.files.forgetJoinPoint()
     await acceptLoss(parts, loss)
+    // A clean stop whose checkpoint is gone would show the same loss again.
+    await this.files.takeStop()
     await this.host.damage?.healed(this.id)
     parts.events.warn('partition.salvaged', {...loss})
     await this.#open()

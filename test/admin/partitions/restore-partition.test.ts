@@ -32,6 +32,15 @@ test('a replica leads alone only if the majority is lost and it is sound', () =>
   expect(chosen(anywhere, lostMajority, empty)).toBeNull()
 })
 
+test('replicas with a damaged log count for no majority', () => {
+  const damaged: Change = (cluster) => {
+    const error = 'data_corrupt:the damaged log of this server has lost log entry 3 of partition 1'
+    for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0, State: 'StateCandidate'})
+    for (const node of [1, 3]) cluster.changeInfo(node, 1, {error, doc_num: 0})
+  }
+  expect(chosen(anywhere, damaged)).toBe(2)
+})
+
 test('a partition is not lost while a restart would open its replica', () => {
   const closed: Change = (cluster) => {
     cluster.keepOnly(3, 1)

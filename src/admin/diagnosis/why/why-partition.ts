@@ -52,7 +52,7 @@ const say = texts({
   'why.partition.reload':
     'if its documents were not deleted on purpose, restore a backup of the space or load them again',
   'why.partition.noCopy':
-    'no server has another copy: if a data directory of its server is not mounted, mount it and restart the server; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents',
+    'no server has another copy: if a data directory of its server is not mounted, mount it and restart the server; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents. Damaged replicas then go into quarantine, where partitions restore may find an intact checkpoint',
   'why.partition.replaced':
     'its server was replaced, and no other one has a copy: if the old data directory still exists, start a server on it; otherwise restore a backup of the space, or accept the loss and let the partition begin without documents',
   'why.partition.overtaken':

@@ -122,7 +122,9 @@ export function survivor(
   const closed = listedReplicas(observed).find(awaitsRestart)
   if (closed !== undefined) throw notLost(observed, closed.node, sentence`a replica that a restart opens`)
   const progress = ({info: {raft_status: status}}: Survivor, field: 'Commit' | 'Index') => Number(status?.[field] ?? 0)
-  const isLost = hasLostMajority(observed, awayFrom(snapshot, observed))
+  // A replica with a damaged log waits for a leader, and does not help to elect one.
+  const waiting = running(observed).flatMap(({node, info}) => (info.error?.includes('the damaged log') ? node : []))
+  const isLost = hasLostMajority(observed, [...awayFrom(snapshot, observed), ...waiting])
   const isChosen = (replica: Survivor) => !replica.info.error && (node === null || replica.node === node)
   const holders = running(observed)
     .filter((replica) => replica.info.doc_num > 0 || (isLost && isChosen(replica) && hasUnapplied(replica.info)))

@@ -57,7 +57,10 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
 function salvageOn(session: Session, partition: PartitionId, address: NodeAddress, loss: LogLoss) {
   const action = 'partitions salvage'
   const what = `partition ${partition} on node ${address.id} without ${lossText(loss)}`
-  const consequence = loss.other === null ? '; the writes in them are lost' : `, which node ${loss.other} has`
+  const consequence =
+    loss.other === null
+      ? '; the writes in them are lost'
+      : `, which node ${loss.other} has unless its log is damaged too`
   const step = `open ${what}${consequence}`
   const steps = [{step, subject: `partition ${partition}`, before: loss, isInWords: true}]
   const apply = async (writer: GuardedWriter) => {
