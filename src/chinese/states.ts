@@ -106,8 +106,8 @@ export const statesChinese = {
     '无法读取 etcd 的状态：{detail}；所用记录已有 {age}，截至 {at}',
   'etcd[ at {endpoints}][, which master {master} runs,] does not respond[; to see why: {next}]':
     'etcd[（{endpoints}）][（由 master {master} 运行）]无响应[；查看原因：{next}]',
-  'etcd at {endpoints}[, which master {master} runs,] accepts connections but does not respond: it is busy or frozen[, or {origin} is wrong][, or {pin} is set although it does not use TLS yet]; if this lasts, restart it[: {next}]':
-    '{endpoints} 的 etcd[（由 master {master} 运行）]接受连接但无响应：它繁忙或已冻结[，或者 {origin} 有误][，或者它尚未使用 TLS 却已设置 {pin}]；如果持续如此，请重启它[：{next}]',
+  'etcd at {endpoints}[, which master {master} runs,] accepts connections but does not respond: it is busy or frozen[, or {origin} is wrong][, or {tlsKey} is set although etcd does not use TLS yet]; if this lasts, restart it[: {next}]':
+    '{endpoints} 的 etcd[（由 master {master} 运行）]接受连接但无响应：它繁忙或已冻结[，或者 {origin} 有误][，或者它尚未使用 TLS 却已设置 {tlsKey}]；如果持续如此，请重启它[：{next}]',
   'nothing listens at {endpoints}: etcd[, which master {master} runs,] is not running[, or {origin} is wrong]; start it[: {next}]':
     '{endpoints} 没有进程监听：etcd[（由 master {master} 运行）]没有运行[，或者 {origin} 有误]；请启动它[：{next}]',
   'no connection to etcd at {endpoints}[, which master {master} runs]: its machine is down, or the network to it is cut[, or {origin} is wrong][; to check: {next}]':

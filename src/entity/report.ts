@@ -222,3 +222,6 @@ export interface UnreachedServer {
   /** It did not answer in time, which a busy machine explains too. */
   readonly late: boolean
 }
+
+/** Part of the error of a replica that has lost log entries. Commands recognise that state by it. */
+export const damagedLog = 'the damaged log of this server'

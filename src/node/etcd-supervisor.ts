@@ -99,7 +99,8 @@ export class EtcdSupervisor {
     const version = await etcdVersion(binary)
     await endOrphan(env, spec)
     const wasHealthy = await this.#checkData()
-    const isNew = !(await env.disk.exists(join(spec.dataDir, 'member')))
+    const member = join(spec.dataDir, 'member')
+    const isNew = !(await env.disk.exists(member))
     await checkPort(spec, 'etcd_client_port', spec.clientPort)
     await checkPort(spec, 'etcd_peer_port', spec.peerPort)
     await this.#makeParent()
@@ -113,7 +114,6 @@ export class EtcdSupervisor {
     } catch (thrown) {
       await this.#end()
       // A new member that was refused leaves an empty database without a log, which the next start would take for damage.
-      const member = join(spec.dataDir, 'member')
       if (isNew && !(await env.disk.exists(join(member, 'wal')))) await env.disk.remove(member)
       throw thrown
     }

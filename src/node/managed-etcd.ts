@@ -63,7 +63,10 @@ export class ManagedEtcd {
     this.endpoint = authorityOf(reachableHost(spec), spec.clientPort)
   }
 
-  /** Errors: those of `EtcdSupervisor.start`; CONFIG_ERROR; META_REFUSED if etcd does not accept the signkey, or another master has another etcd. */
+  /**
+   * Errors: those of `EtcdSupervisor.start`; CONFIG_ERROR if `[tls]` does not fit the member; META_REFUSED if etcd does not accept
+   * the signkey, or another master has another etcd.
+   */
   async start(): Promise<void> {
     const {config, env} = this.node
     const newcomer = await newcomerTo(env, {config, spec: this.spec, signal: this.#stopping.signal})

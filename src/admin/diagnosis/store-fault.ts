@@ -13,7 +13,7 @@ import {endAndStartAgain, type Started, startAgain, usualStart} from './remedies
 const say = texts({
   'store.fault': 'etcd[ at {endpoints}][, which master {master} runs,] does not respond[; to see why: {next}]',
   'store.fault.open':
-    'etcd at {endpoints}[, which master {master} runs,] accepts connections but does not respond: it is busy or frozen[, or {origin} is wrong][, or {pin} is set although it does not use TLS yet]; if this lasts, restart it[: {next}]',
+    'etcd at {endpoints}[, which master {master} runs,] accepts connections but does not respond: it is busy or frozen[, or {origin} is wrong][, or {tlsKey} is set although etcd does not use TLS yet]; if this lasts, restart it[: {next}]',
   'store.fault.closed':
     'nothing listens at {endpoints}: etcd[, which master {master} runs,] is not running[, or {origin} is wrong]; start it[: {next}]',
   'store.fault.silent':
@@ -58,8 +58,8 @@ export function storeFault(
     first === undefined || state === null ? 'vearchctl master etcd status' : remedy(first, state, host, ofVearch)
   const id = state === null ? 'store.fault' : (`store.fault.${state}` as const)
   const origin = first === undefined || config === null ? null : originOf(first, config)
-  const pin = config?.config?.tls?.metadata ? 'tls.metadata' : null
-  const parameters = {endpoints, master: host?.name ?? null, origin, pin}
+  const tlsKey = config?.config?.tls?.metadata ? 'tls.metadata' : null
+  const parameters = {endpoints, master: host?.name ?? null, origin, tlsKey}
   return {
     message: say(id, {...parameters, next: null}),
     advice: say(id, {...parameters, next}),

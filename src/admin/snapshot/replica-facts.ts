@@ -71,6 +71,11 @@ export function running({replicas}: ObservedPartition): readonly RunningReplica[
   return [...replicas.values()].filter((replica): replica is RunningReplica => replica.info !== null)
 }
 
+/** The nodes whose replica reports an error that contains this text. */
+export function nodesReporting(observed: ObservedPartition, text: string): NodeId[] {
+  return running(observed).flatMap(({node, info}) => (info.error?.includes(text) ? node : []))
+}
+
 /** The replicas whose servers report damaged data, and therefore do not serve them. */
 export function damagedReplicas(observed: ObservedPartition): readonly RunningReplica[] {
   return running(observed).filter(({info}) => /corrupt/i.test(info.error ?? ''))

@@ -7,6 +7,7 @@
  */
 
 import type {NodeId} from '../../entity/ids.js'
+import {damagedLog} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {commitInvariant} from '../../raft/log.js'
@@ -25,9 +26,11 @@ export interface DamagedReplicaParts extends PeerRestoreParts {
 }
 
 /**
- * Records a log that was cut after it had been written, as by an incomplete copy, which looks like a torn last write. It shows in
- * the `failure` that a leader's heartbeat causes, or in a checkpoint beyond the log's end that cannot be a leader's snapshot:
- * that of a clean stop, or of the only voter.
+ * Marks the log as damaged if it was truncated after it had been written, for example by an incomplete copy. The log itself
+ * cannot tell that from a torn last write, but two things prove it:
+ *
+ * - The replica has failed (`failure`) because its leader committed an entry beyond the log's end.
+ * - A checkpoint is ahead of the log, and is no snapshot from a leader: it is that of a clean stop, or of the only voter.
  */
 export async function noteCutLog(parts: DamagedReplicaParts, damage: LogDamage, failure: Error | null): Promise<void> {
   const {id, log, files, host} = parts
@@ -64,7 +67,7 @@ export async function repairLogLoss(
     await continueAfter(log, {index: clean.appliedIndex, term: clean.term ?? log.lastTerm})
     return 0
   }
-  const lost = `the damaged log of this server has lost ${lossOf(damage)} of partition ${id}`
+  const lost = `${damagedLog} has lost ${lossOf(damage)} of partition ${id}`
   if (isAlone) {
     throw new CodedError(
       'DATA_CORRUPT',

@@ -58,8 +58,9 @@ function keepsLog(disk: Disk, {directory}: QuarantinedReplica): Promise<boolean>
 
 /**
  * The initial state of a group that is recreated after `term`. Its log begins after that state, so replicas that join later get a
- * checkpoint. Errors: DATA_CORRUPT if the directory has no usable state, or its files are damaged; GUARD_FAILED if it belongs to another space, or has other
- * fields that no later change of the space explains. An engine adopts the current fields and indexes when it is opened.
+ * checkpoint. Errors: DATA_CORRUPT if the directory has no usable state, or its files are damaged; GUARD_FAILED if it belongs to
+ * another space, or has other fields that no later change of the space explains. An engine adopts the current fields and indexes
+ * when it is opened.
  */
 export async function firstStateIn(
   host: ReplayHost,
@@ -84,7 +85,7 @@ export async function firstStateIn(
       sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${id} --empty`,
     )
   }
-  // The caller gives up its present replica for this state.
+  // Verified now, because the caller quarantines its present replica before it uses this state.
   await found.verify?.().catch((cause) => {
     const {errorName, detail} = toCodedError(cause)
     const hint = sentence`this copy cannot be used. If vearchctl partitions quarantine lists one on another node, choose it with --node. Otherwise load the documents again, from a backup or their source. If the partition does not serve, first run: vearchctl partitions restore ${id} --empty --force=last-copy`

@@ -33,8 +33,8 @@ export const vc117 = doctorCheck({
       })
       if (identity === null) {
         // Only the first directory of a server has the file.
-        const isFurther = disks.slice(0, at).some((earlier) => earlier.answered && earlier.value.identity !== null)
-        if (partitions.length > 0 && !isFurther) yield found(say('VC117.nobody', {count: partitions.length}))
+        const mayBeSecond = disks.slice(0, at).some((earlier) => earlier.answered && earlier.value.identity !== null)
+        if (partitions.length > 0 && !mayBeSecond) yield found(say('VC117.nobody', {count: partitions.length}))
       } else if (identity.cluster !== cluster) yield found(say('VC117', {theirs: identity.cluster, cluster}))
       else if (identity.node > last) yield found(say('VC117.beyond', {node: identity.node, last}))
     }

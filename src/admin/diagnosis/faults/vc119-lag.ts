@@ -1,9 +1,8 @@
-import {nodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {isChanging} from '../../snapshot/observed-partition.js'
 import {running} from '../../snapshot/replica-facts.js'
-import {partitionHealth, replayOf} from '../../snapshot/states/partition-health.js'
+import {lags, partitionHealth, replayOf} from '../../snapshot/states/partition-health.js'
 import {doctorCheck, evidence, type Found, ofPartition} from '../finding.js'
 
 const say = texts({
@@ -24,15 +23,16 @@ export const vc119 = doctorCheck({
 })
 
 function* lagging({partitions, settings}: ClusterSnapshot): Iterable<Found> {
-  for (const {id, raft, change, replicas} of partitions.values()) {
+  for (const observed of partitions.values()) {
+    const {id, raft, change} = observed
     if (raft === null) continue
     const commit = Number(raft.status.Commit)
     for (const [node, {Match}] of Object.entries(raft.status.Replicas ?? {})) {
       const lag = commit - Number(Match)
       // A new replica has to catch up first.
       if (lag <= settings.raftDiffCount || change?.add === Number(node)) continue
-      // A new leader does not know what a replica has that has never answered it.
-      if (Number(Match) === 0 && !replicas.get(nodeId(Number(node)))?.info) continue
+      const isKnown = lags(observed).some((one) => one.node === Number(node))
+      if (!isKnown) continue
       const source = {from: 'node', node: raft.by, question: 'raft_status'} as const
       yield {
         subject: ofPartition(id),

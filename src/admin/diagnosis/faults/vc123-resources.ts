@@ -3,9 +3,8 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {percent, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
-import {unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
-import {closedWhileFull, fullResources, isLimitLow, refusingServers} from '../../snapshot/states/conditions.js'
+import {blockingWrites, fullResources, isLimitLow, refusingServers} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, ofNode, ofPartition, recordEvidence} from '../finding.js'
 import {neededRestart} from '../remedies/server-commands.js'
 
@@ -91,7 +90,7 @@ export const vc123 = doctorCheck({
  */
 function unblocking(node: NodeId, snapshot: ClusterSnapshot): string | null {
   const serving = [...snapshot.partitions.values()].filter((one) => one.listing !== null && hasLeader(one, snapshot))
-  if (serving.some((observed) => [...unconfirmedBy(observed), ...closedWhileFull(observed)].includes(node))) return null
+  if (serving.some((observed) => blockingWrites(observed).includes(node))) return null
   const led = serving.filter((observed) => leaderOf(observed) === node)
   if (led.some((observed) => intendedReplicas(observed).length > 1)) {
     return `vearchctl partitions transfer-leader --from ${node}`

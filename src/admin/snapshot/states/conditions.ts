@@ -7,7 +7,7 @@ import type {NodeId} from '../../../entity/ids.js'
 import {type Answer, isNotResponding, masterUrlOf, type NoAnswer, routerAddressOf, type Source} from '../answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../cluster-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../observed-partition.js'
-import {isServing, running, unconfirmedBy} from '../replica-facts.js'
+import {isServing, nodesReporting, running, unconfirmedBy} from '../replica-facts.js'
 import {clusterSettingsDefault} from '../snapshot-facts.js'
 import {registeredMaster} from './registered-master.js'
 
@@ -166,15 +166,15 @@ export function isLimitLow({share}: Pick<ResourceUse, 'share'>): boolean {
 export function refusingServers({partitions}: Pick<ClusterSnapshot, 'partitions'>): ReadonlySet<NodeId> {
   const refusing = [...partitions.values()].flatMap((observed) => {
     const leader = observed.record?.value.resourceExhausted === true ? leaderOf(observed) : null
-    return [...(leader === null ? [] : [leader]), ...unconfirmedBy(observed), ...closedWhileFull(observed)]
+    return leader === null ? blockingWrites(observed) : [leader, ...blockingWrites(observed)]
   })
   return new Set(refusing)
 }
 
-/** The nodes that cannot open their replica for want of disk space, if no other one serves the partition. */
-export function closedWhileFull(observed: ObservedPartition): NodeId[] {
-  if (running(observed).some(({info}) => !info.error)) return []
-  return running(observed).flatMap(({node, info}) => (info.error?.includes('partition_resource_exhausted') ? node : []))
+/** The nodes that keep a partition from confirming writes: they store nothing new, or are too full to open it while no other serves. */
+export function blockingWrites(observed: ObservedPartition): NodeId[] {
+  const isServed = running(observed).some(({info}) => !info.error)
+  return [...unconfirmedBy(observed), ...(isServed ? [] : nodesReporting(observed, 'partition_resource_exhausted'))]
 }
 
 export interface ClockSkew {

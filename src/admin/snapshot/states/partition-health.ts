@@ -230,8 +230,8 @@ export function replayOf(info: PartitionInfo | null): {readonly applied: number;
 
 /**
  * The number of committed entries that each member lacks, according to the leader. Servers of Vearch store entries long before they
- * apply them, and do not report that as a state, so for them, only applied entries count. A member is left out if neither
- * it nor the leader tells what it has: a new leader begins with a Match of 0.
+ * apply them, and do not report that as a state, so for them, only applied entries count. A member that does not answer
+ * is left out while its Match is 0, because a new leader begins with that value for everybody.
  */
 export function lags({raft, replicas}: ObservedPartition): {readonly node: NodeId; readonly lag: number}[] {
   if (raft === null) return []

@@ -7,7 +7,7 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
-import type {PartitionInfo} from '../../../entity/report.js'
+import {damagedLog, type PartitionInfo} from '../../../entity/report.js'
 import {type Sentence, sentence} from '../../../entity/sentence.js'
 import {identityOf, type Space} from '../../../entity/space.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
@@ -32,7 +32,13 @@ import {
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
 import {contentText, type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
-import {type ListedPartition, listedPartition, type RunningReplica, running} from '../../snapshot/replica-facts.js'
+import {
+  type ListedPartition,
+  listedPartition,
+  nodesReporting,
+  type RunningReplica,
+  running,
+} from '../../snapshot/replica-facts.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
 import {registeredServers, rpcAddress} from '../nodes/registered.js'
 import {listQuarantine} from './quarantine.js'
@@ -123,7 +129,7 @@ export function survivor(
   if (closed !== undefined) throw notLost(observed, closed.node, sentence`a replica that a restart opens`)
   const progress = ({info: {raft_status: status}}: Survivor, field: 'Commit' | 'Index') => Number(status?.[field] ?? 0)
   // A replica with a damaged log waits for a leader, and does not help to elect one.
-  const waiting = running(observed).flatMap(({node, info}) => (info.error?.includes('the damaged log') ? node : []))
+  const waiting = nodesReporting(observed, damagedLog)
   const isLost = hasLostMajority(observed, [...awayFrom(snapshot, observed), ...waiting])
   const isChosen = (replica: Survivor) => !replica.info.error && (node === null || replica.node === node)
   const holders = running(observed)
