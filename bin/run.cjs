@@ -46,11 +46,22 @@ async function loadCommandLine() {
   const modules = () => import('../dist/src/cli/run.js')
   if (!existsSync(bundles)) return modules()
   if (argv.includes('--help') && !argv.includes('--')) return import('../dist/bundles/help/main.js')
-  if (argv[0] === 'node' && argv[1] === 'start') return import('../dist/bundles/node-start/main.js')
+  if (argv[0] === 'node' && argv[1] === 'start') return loadServer()
   // The line may name a command that `loadCommands` lacks; an empty one starts the REPL.
   if (argv.length === 0 || argv.some((word) => ['start', 'repl', 'run'].includes(word))) return modules()
   // Some packages are ES modules, which Node.js 21 to 22.11 cannot require.
   return process.features.require_module ? loadCommands() : modules()
+}
+
+/**
+ * If a full garbage collection frees the hidden class of Node's tick objects, every later `process.nextTick` takes four times
+ * as long, and `node:http` calls it several times for each request. So one of them is kept, before loading causes a collection.
+ */
+function loadServer() {
+  process.nextTick(() => {
+    exports.tick = require('node:async_hooks').executionAsyncResource()
+  })
+  return import('../dist/bundles/node-start/main.js')
 }
 
 /** All but `node start`, `repl` and `run`. */
