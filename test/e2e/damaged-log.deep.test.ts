@@ -2,6 +2,9 @@
 import {readdir, readFile, rm, truncate} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it, onTestFinished} from 'vitest'
+import {systemDisk} from '../../src/env/disk.js'
+import {readDurableEnd} from '../../src/raftstore/wal/durable-end.js'
+import {segmentName} from '../../src/raftstore/wal/segment.js'
 import {TestCluster} from '../harness/cluster.js'
 import {damageRecord, withoutBuilds} from '../harness/damaged-record.js'
 import {runCli, runJson} from '../harness/run-cli.js'
@@ -10,9 +13,20 @@ import {until} from '../harness/until.js'
 const at = {db_name: 'db', space_name: 'space'}
 const count = 40
 
-it.each(['SIGKILL', 'SIGTERM'] as const)(
-  'a follower whose log is cut after %s is restored from its leader',
-  async (signal) => {
+/** Truncates the log of a stopped server within the entry of this document. */
+async function cutLog(data: string, id: string): Promise<void> {
+  const raft = join(data, 'raft')
+  const segment = join(raft, String((await readdir(raft)).findLast((name) => name.endsWith('.wal'))))
+  await truncate(segment, (await readFile(segment)).indexOf(id))
+}
+
+it.each([
+  {signal: 'SIGKILL', end: 'lost'},
+  {signal: 'SIGTERM', end: 'lost'},
+  {signal: 'SIGTERM', end: 'kept'},
+] as const)(
+  'a follower whose log is cut after $signal, with its durable end $end, is restored from its leader',
+  async ({signal, end}) => {
     const cluster = await TestCluster.start({masters: 1, ps: 3, routers: 1, embedded: true})
     onTestFinished(() => cluster.stop())
     const run = async (...words: string[]) => (await runJson([...words, '--conf', cluster.conf])).body.data?.[0]
@@ -26,9 +40,8 @@ it.each(['SIGKILL', 'SIGTERM'] as const)(
     const follower = cluster.servers[ids.findIndex((text) => JSON.parse(text).Id !== leader)]
     if (follower === undefined) throw new Error('there is a follower')
     await follower.process.end(signal)
-    const raft = join(follower.data, 'raft')
-    const segment = join(raft, String((await readdir(raft)).findLast((name) => name.endsWith('.wal'))))
-    await truncate(segment, (await readFile(segment)).indexOf('d30'))
+    await cutLog(follower.data, 'd30')
+    if (end === 'lost') await rm(join(follower.data, 'raft', 'end'), {force: true})
     follower.process.start()
     await follower.process.whenReady()
     await until('it has all writes again', isEqual, 60_000)
@@ -36,6 +49,33 @@ it.each(['SIGKILL', 'SIGTERM'] as const)(
     await until('it follows again', async () => (await runCli(['health', '--conf', cluster.conf])).code === 0)
   },
 )
+
+it('a sole replica whose log is cut after a crash stays closed until an operator accepts the loss', async () => {
+  const cluster = await TestCluster.start({masters: 1, ps: 1, routers: 1, embedded: true})
+  onTestFinished(() => cluster.stop())
+  const run = (...words: string[]) => runCli([...words, '--conf', cluster.conf])
+  const [server] = cluster.servers
+  if (server === undefined) throw new Error('there is a server')
+  await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 1, dimension: 2, ...withoutBuilds})
+  const ids = Array.from({length: count}, (_, index) => `document ${index}`)
+  for (const _id of ids) await cluster.ask('POST', '/document/upsert', {...at, documents: [{_id, v: [1, 0]}]})
+  const raft = join(server.data, 'raft')
+  const cutAt = (await readFile(join(raft, segmentName(1)))).indexOf('document 30')
+  await until('the durable end is recorded', async () => (await readDurableEnd(systemDisk, raft)).offset > cutAt)
+  await server.process.end('SIGKILL')
+  await cutLog(server.data, 'document 30')
+
+  const verified = await runJson(['partitions', 'disk', '--verify', '--data-dir', server.data])
+  expect(verified.body.data).toContainEqual(expect.objectContaining({what: 'log', state: 'damaged'}))
+  server.process.start()
+  await server.process.whenReady()
+  await until('why names the remedy', async () => (await run('why', 'partition', '1')).stdout.includes('salvage 1'))
+  expect((await run('health')).stdout).toContain('CRITICAL')
+  expect((await run('partitions', 'salvage', '1', '--yes')).code).toBe(0)
+  await until('it is healthy', async () => (await run('health')).code === 0)
+  const {body} = await cluster.request('POST', '/document/query', {...at, document_ids: ids, limit: count})
+  expect(body.data).toMatchObject({total: 30})
+})
 
 describe('a server whose log has one damaged record', () => {
   let cluster: TestCluster

@@ -249,6 +249,7 @@ describe('a replica whose log has lost entries', () => {
     await (ending === 'stop' ? first.stop() : first.partition().flush())
     const left = disk.fork()
     left.damage(await segmentOf(left), (bytes) => bytes.subarray(0, end + 100))
+    await left.remove(`${root}/raft/end`)
     const after = await started(left)
     if (ending === 'kill') {
       expect(() => after.partition()).toThrow('partitions salvage 1')
@@ -266,6 +267,20 @@ describe('a replica whose log has lost entries', () => {
     const after = await started(disk)
     await after.partitions.salvage(one, true)
     expect(await idsIn(after.partition())).toEqual([])
+  })
+
+  it('because all segments are gone never returns to an earlier term, also the second time', async () => {
+    const disk = new SimDisk(new SeededRandom(1))
+    let term = 0
+    for (let losses = 0; losses < 3; losses++) {
+      const node = await started(disk)
+      await write(node, 10 * losses, 10 * losses + 10)
+      expect(await idsIn(node.partition())).toEqual(documents(10 * losses + 10))
+      expect(node.partition().leadership.term).toBeGreaterThan(term)
+      term = node.partition().leadership.term
+      await node.stop()
+      await disk.remove(await segmentOf(disk))
+    }
   })
 
   it('opens at once if a checkpoint has what is lost', async () => {

@@ -57,7 +57,8 @@ describe('the directory of a stopped server', () => {
 
   it('is damaged if a bit flips anywhere in a checkpoint, the log or a small file', async () => {
     const disk = await diskOf('stop')
-    const names = (await disk.files(root)).filter((name) => !/live\/|meta\.txt|log_id/.test(name))
+    // A power loss may tear `raft/end`, which is no damage.
+    const names = (await disk.files(root)).filter((name) => !/live\/|meta\.txt|log_id|raft\/end/.test(name))
     expect(names.filter((name) => name.endsWith('.wal')).length).toBeGreaterThan(0)
     for (const name of names) {
       const length = (await disk.readFile(`${root}/${name}`))?.length ?? 0

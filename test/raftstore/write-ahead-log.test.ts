@@ -401,11 +401,13 @@ describe('a restart', () => {
   })
 
   it('removes a torn tail and continues', async () => {
-    const {disk, names} = await filled()
-    disk.damage(names.at(-1) ?? '', (bytes) => bytes.subarray(0, bytes.length - markerBytes - 20))
+    const {disk: closed, names} = await filled()
+    await (await openOn(closed)).group(one).append(entries(101, 101))
+    const disk = closed.afterCrash()
+    disk.damage(names.at(-1) ?? '', (bytes) => bytes.subarray(0, -20))
     let log = await openOn(disk)
-    expect(log.group(one).lastIndex).toBe(99)
-    await log.group(one).append(entries(100, 102))
+    expect(log.group(one).lastIndex).toBe(100)
+    await log.group(one).append(entries(101, 102))
     log = await reopen(log, disk)
     expect(await read(log.group(one))).toEqual(entries(1, 102))
   })
@@ -478,10 +480,11 @@ describe('a restart', () => {
     const log = await openOn(disk)
     await appendOneByOne(log.group(one), entries(1, 100))
     const newest = async () => `${directory}/${(await segments(disk)).at(-1)}`
-    // The last write began a segment, of which nothing but a part of the header is left.
+    // The last write began a segment, of which nothing but a part of the header is left. No durable end can name it.
     for (let crash = 1; crash <= 2; crash++) {
       const opened = await reopen(log, disk)
       await opened.close()
+      await disk.remove(`${directory}/end`)
       disk.damage(await newest(), (bytes) => bytes.subarray(0, 10))
       const again = await openOn(disk)
       expect(again.group(one).lastIndex).toBeGreaterThan(20)

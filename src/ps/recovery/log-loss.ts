@@ -26,8 +26,8 @@ export interface DamagedReplicaParts extends PeerRestoreParts {
 }
 
 /**
- * Marks the log as damaged if it was truncated after it had been written, for example by an incomplete copy. The log itself
- * cannot tell that from a torn last write, but two things prove it:
+ * Marks the log as damaged if it was truncated, and its durable end (`raftstore/wal/durable-end.ts`) is missing or too old to
+ * show that. Two other things tell it from a torn last write:
  *
  * - The replica has failed (`failure`) because its leader committed an entry beyond the log's end.
  * - A checkpoint is ahead of the log, and is no snapshot from a leader: it is that of a clean stop, or of the only voter.

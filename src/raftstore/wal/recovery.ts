@@ -8,12 +8,13 @@
 import {type Disk, isDiskFull, readBytesAt, writeFileAtomic} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {Failpoints} from '../../env/failpoints.js'
+import {type LogPosition, logStart, readDurableEnd, truncation} from './durable-end.js'
 import {decodeFooter, decodeTrailer, footerIn, trailerBytes} from './footer.js'
 import {LogState} from './log-state.js'
 import {endsWithOpening} from './opening.js'
 import {type FoundRecord, RecordKind, recordHeaderBytes, walRecordAt} from './record.js'
 import {isTornTail, type Scan, scanRecords} from './scan.js'
-import {corrupt, decodeHeader, Segment, segmentHeaderBytes, segmentNames} from './segment.js'
+import {corrupt, decodeHeader, Segment, segmentHeaderBytes, segmentName, segmentNames} from './segment.js'
 
 export interface Recovered {
   readonly state: LogState
@@ -58,7 +59,8 @@ class Recovery {
     const unfinished = (await this.#hasValidHead(names.at(-1))) ? undefined : names.pop()
     const lastSequence = unfinished === undefined ? newest : newest - 1
     const last = names.at(-1)
-    if (last !== undefined) await this.#rewrite(last)
+    if (last === undefined) await this.#checkEnd(logStart)
+    else await this.#rewrite(last)
     for (const name of names) await this.#segment(name, name === last)
     if (unfinished !== undefined) await this.#discard(unfinished)
     for (const group of this.#state.groups.values()) {
@@ -160,6 +162,7 @@ class Recovery {
    * anything relies on it.
    */
   async #resume(segment: Segment, {records, sealed, end, batch}: Scan, size: number): Promise<void> {
+    await this.#checkEnd({sequence: segment.sequence, offset: end})
     if (sealed) return segment.file.sync()
     this.#tornBytes += size - end
     for (const record of records) segment.note(record, record.offset)
@@ -168,6 +171,13 @@ class Recovery {
     await segment.cutBack()
     await this.disk.syncDirectory(this.directory)
     this.#active = segment
+  }
+
+  async #checkEnd(found: LogPosition): Promise<void> {
+    const durable = await readDurableEnd(this.disk, this.directory)
+    const fault = truncation(durable, found)
+    const offset = found.sequence === durable.sequence ? found.offset : 0
+    if (fault !== null) throw corrupt(`${this.directory}/${segmentName(durable.sequence)}`, offset, fault)
   }
 
   /** Restores the segment's entries from its footer. Returns false if the footer is missing or not valid. */

@@ -4,7 +4,7 @@
  * - A damaged record whose header is sound costs its own group one entry, and no other group anything.
  * - Bytes that tell nothing may have held records of any group. Every group is then in doubt until later records clear
  *   it: a hard state shows its vote, an entry or the opening of the next segment shows where its log ends, and what is
- *   missing before that.
+ *   missing before that. So it is with bytes that are missing before the durable end.
  * - Even then such bytes may have replaced entries that stand before them. That is excluded for committed entries, and
  *   for a log whose last entry is of the current term, as long as the term stays the same: it agrees with the leader's.
  *
@@ -14,6 +14,7 @@ import {type Disk, readBytesAt} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {LogEntry} from '../log.js'
+import {bytesLost, logStart, readDurableEnd} from './durable-end.js'
 import {decodeFooter, decodeTrailer, footerIn, trailerBytes} from './footer.js'
 import {type GroupState, type GroupSummary, noSegment} from './group-state.js'
 import {LogState} from './log-state.js'
@@ -66,6 +67,8 @@ export class Survey {
   /** The bytes after a damaged record in the previous segment, whose entries were taken from its footer. */
   #unscannedBytes = 0
   #lastSequence = 0
+  /** Where the last record that was applied ends. */
+  #reached = logStart
 
   private constructor(
     private readonly disk: Disk,
@@ -78,6 +81,10 @@ export class Survey {
     try {
       const names = segmentNames(await disk.list(directory))
       for (const name of names) await survey.#segment(name, name === names.at(-1))
+      const durable = await readDurableEnd(disk, directory)
+      const lost = bytesLost(durable, survey.#reached)
+      if (lost > 0) survey.#unreadable(lost)
+      survey.#lastSequence = Math.max(survey.#lastSequence, durable.sequence)
       survey.#settle()
       return survey
     } catch (thrown) {
@@ -86,7 +93,7 @@ export class Survey {
     }
   }
 
-  /** The sequence number of the newest segment; 0 if there is none. */
+  /** The sequence number of the newest segment, even if that is lost; 0 if there is none. */
   get lastSequence(): number {
     return this.#lastSequence
   }
@@ -261,6 +268,7 @@ export class Survey {
 
   #apply(record: FoundRecord, segment: Segment): void {
     const {kind, group, index, term} = record
+    this.#reached = {sequence: segment.sequence, offset: record.end}
     if (kind === RecordKind.opening) {
       this.state.apply(record, record.offset, segment)
       for (const id of this.#doubts.keys()) if (!this.state.groups.has(id)) this.#doubts.delete(id)

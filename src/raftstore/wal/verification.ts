@@ -5,6 +5,7 @@
  */
 import {type Disk, readBytesAt, withFile} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
+import {type LogPosition, logStart, readDurableEnd, truncation} from './durable-end.js'
 import {decodeFooter, decodeTrailer, trailerBytes} from './footer.js'
 import {LogState} from './log-state.js'
 import {endsWithOpening} from './opening.js'
@@ -25,11 +26,14 @@ export interface VerifiedSegment {
 /** Yields the segments, oldest first. Errors: DATA_TOO_NEW. */
 export async function* verifyLog(disk: Disk, directory: string): AsyncGenerator<VerifiedSegment> {
   const state = new LogState()
+  const durable = await readDurableEnd(disk, directory)
   const names = segmentNames(await disk.list(directory))
+  const fault = names.length === 0 ? truncation(durable, logStart) : null
+  if (fault !== null) yield {path: directory, bytes: 0, records: 0, state: 'damaged', fault}
   let isWhole = true
   for (const [at, name] of names.entries()) {
     const isLast = at === names.length - 1
-    const verified = await verifySegment(disk, {directory, name, isLast, state})
+    const verified = await verifySegment(disk, {directory, name, isLast, state}, durable)
     isWhole &&= verified.state !== 'damaged'
     yield isLast && isWhole ? withMissing(verified, state) : verified
   }
@@ -53,9 +57,9 @@ interface SegmentFile {
   readonly state: LogState
 }
 
-async function verifySegment(disk: Disk, {directory, name, isLast, state}: SegmentFile): Promise<VerifiedSegment> {
+async function verifySegment(disk: Disk, {directory, name, isLast, state}: SegmentFile, durable: LogPosition) {
   const path = `${directory}/${name}`
-  return withFile(disk, path, {readOnly: true}, async (file) => {
+  return withFile(disk, path, {readOnly: true}, async (file): Promise<VerifiedSegment> => {
     const bytes = await readBytesAt(file, 0, await file.size())
     const sequence = Number.parseInt(name, 10)
     const salt = decodeHeader(bytes, sequence, path)
@@ -65,17 +69,18 @@ async function verifySegment(disk: Disk, {directory, name, isLast, state}: Segme
     const isTorn = !scan.sealed && scan.end < bytes.length
     if (salt === null || scan.records[0]?.kind !== RecordKind.opening) {
       // A crash during its creation may leave the last segment with an incomplete head.
-      const isBeginning = isLast && endsWithOpening(bytes, salt, state.groups.size)
+      const isBeginning = isLast && sequence > durable.sequence && endsWithOpening(bytes, salt, state.groups.size)
       return found(isBeginning ? 'torn' : 'damaged', 'the beginning of the file is incomplete or damaged')
     }
     if (isTorn && !(isLast && isTornTail(bytes, scan, salt))) {
       return found('damaged', `the record at offset ${scan.end} is damaged`)
     }
     if (!scan.sealed && !isLast) return found('damaged', 'the end of the file is missing')
+    const cut = isLast ? truncation(durable, {sequence, offset: scan.end}) : null
     const segment = new Segment(sequence, path, salt, file, noFailpoints)
     state.segments.set(sequence, segment)
     for (const record of scan.records) state.apply(record, record.offset, segment)
-    const fault = scan.sealed ? footerFault(bytes, scan.records, salt) : null
+    const fault = cut ?? (scan.sealed ? footerFault(bytes, scan.records, salt) : null)
     if (fault !== null) return found('damaged', fault)
     return isTorn ? found('torn', `incomplete write at offset ${scan.end}`) : found('sound', null)
   })

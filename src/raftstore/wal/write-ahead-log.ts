@@ -14,12 +14,13 @@
  * - Every write is followed by another record. If no further write comes, a trailing marker is written, a record that
  *   changes nothing. Without it, damage to the last acknowledged write would pass for a write that a crash interrupted,
  *   and entries or a vote would be lost unnoticed.
+ * - About a second after a write, and at `close`, a file beside the segments says that the log has reached its end.
  * - If the disk is full, or no descriptor is left for the next segment, the write is undone durably and refused with
  *   outcome `rejected`. Any other failure makes the log unusable: the kernel may have dropped the data that it failed to
  *   write, so nothing is retried and the process must stop.
  *
- * Reading order: record, opening, footer, segment (the files); entry-positions, group-state, log-state (memory); scan,
- * recovery (restart); wal-group, reader; this file; survey, open-shared-log (a damaged log).
+ * Reading order: record, opening, footer, segment, durable-end (the files); entry-positions, group-state, log-state
+ * (memory); scan, recovery (restart); wal-group, reader; this file; survey, open-shared-log (a damaged log).
  */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
 import {getOrMake} from '../../entity/maps.js'
@@ -30,6 +31,7 @@ import type {DirectoryLock} from '../../env/process/directory-lock.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {PinningGroup, SharedLog} from '../log.js'
+import {writeDurableEnd} from './durable-end.js'
 import {exhausted} from './exhausted.js'
 import {LogState} from './log-state.js'
 import {openingRecord} from './opening.js'
@@ -63,7 +65,7 @@ const batchRecordsMax = 4_096
 const sharedRecordsMin = 4
 const batchRecordsMin = 16
 const batchWaitMs = 1
-/** After this idle time a trailing marker is written, which proves that the last write was synced. */
+/** This long after a write, a trailing marker and the durable end are written, which prove that it was synced. */
 const markerAfterMs = 1_000
 /** While the disk is full, every write is tried again twice a second. */
 const refusalNoteMs = 60_000
@@ -198,13 +200,9 @@ export class WriteAheadLog implements SharedLog {
       await nextTurn(this.#env.clock)
       if (shared >= sharedRecordsMin && recordsIn(this.#queue) < batchRecordsMin)
         await this.#env.clock.sleep(batchWaitMs)
+      if (this.#isMarkerDue) await this.#writeMarker()
       const batch = this.#nextBatch()
-      if (batch.length === 0) {
-        if (!this.#isMarkerDue) break
-        this.#isMarkerDue = false
-        await this.#writeMarker()
-        continue
-      }
+      if (batch.length === 0) break
       try {
         const records = batch.flatMap((change) => change.records)
         await this.#commit(records)
@@ -212,6 +210,7 @@ export class WriteAheadLog implements SharedLog {
         this.#syncs += 1
         shared = records.length
         for (const change of batch) change.resolve()
+        this.#scheduleMarker()
         await this.#removeDead()
       } catch (thrown) {
         if (thrown instanceof CodedError) this.#refuse(batch, thrown)
@@ -232,17 +231,20 @@ export class WriteAheadLog implements SharedLog {
   }
 
   /**
-   * Writes the trailing marker (see the invariants). If the disk is full or fails here, nothing is lost: the next write
-   * reports it. A log that has failed writes nothing: its segment may be sealed, and a marker would overwrite the
-   * footer.
+   * Writes the trailing marker and the durable end (see the invariants). If the disk is full or fails here, nothing is
+   * lost: the next write reports it. A log that has failed writes nothing: its segment may be sealed, and a marker would
+   * overwrite the footer.
    */
   async #writeMarker(): Promise<void> {
+    this.#isMarkerDue = false
     if (this.#failure !== null) return
     const record = this.#state.idleRecord()
     const segment = this.#active
     if (record === null || segment === null || segment.hasTrailingMarker) return
+    const synced = {sequence: segment.sequence, offset: segment.end}
     try {
       await segment.writeMarker(record)
+      await writeDurableEnd(this.#disk, this.#options.directory, synced)
     } catch (thrown) {
       this.#env.log.warn('wal.unvouched', {path: segment.path, error: thrown})
     }
