@@ -1,7 +1,7 @@
 import {Buffer} from 'node:buffer'
 import {dirname, join} from 'node:path'
 import type {DirectoryStorage} from '../entity/backup.js'
-import {writeSynced} from '../env/disk.js'
+import {readBytesAt, withFile, writeSynced} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {ObjectStore} from './object-calls.js'
@@ -25,8 +25,7 @@ export class DirectoryStore implements ObjectStore {
     return this.#run(async () => {
       const path = this.#path(key)
       if (!(await this.env.disk.exists(path))) return null
-      const [file, part] = [await this.env.disk.open(path, {readOnly: true}), new Uint8Array(bytes)]
-      return part.subarray(0, await file.read(part, from).finally(() => file.close()))
+      return withFile(this.env.disk, path, {readOnly: true}, (file) => readBytesAt(file, from, bytes))
     })
   }
 
@@ -53,12 +52,7 @@ export class DirectoryStore implements ObjectStore {
   }
 
   size(key: string): Promise<number | null> {
-    return this.#run(async () => {
-      const path = this.#path(key)
-      if (!(await this.env.disk.exists(path))) return null
-      const file = await this.env.disk.open(path, {readOnly: true})
-      return file.size().finally(() => file.close())
-    })
+    return this.#run(async () => (await this.env.disk.stat(this.#path(key)))?.bytes ?? null)
   }
 
   /** Includes the unfinished files of writers that died. */

@@ -3,7 +3,7 @@ import {Buffer} from 'node:buffer'
 import {dirname, join, normalize} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {StoredFile} from '../entity/backup.js'
-import type {Disk} from '../env/disk.js'
+import {type Disk, withFile} from '../env/disk.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {BlockStore, BlockWrite} from './block-store.js'
 
@@ -83,8 +83,7 @@ export async function writeFiles(
         await inFlight.room()
         inFlight.add(async () => {
           const block = await blocks.read(sha256, signal)
-          const file = await disk.open(target)
-          await file.write(block, at * blockBytes).finally(() => file.close())
+          await withFile(disk, target, {}, (file) => file.write(block, at * blockBytes))
         })
       }
     }

@@ -6,41 +6,26 @@ import {isAbsent} from './json.js'
 import {limits} from './limits.js'
 import {nameFault} from './names.js'
 import {partitionRuleFault} from './partition-rule.js'
-import type {PartitionRule} from './space.js'
+import type {PartitionRule, Space} from './space.js'
+
+type EngineSetting = 'refresh_interval' | 'enable_id_cache' | 'enable_realtime'
+/** The simple values that have a default. */
+type SpaceSettings = Pick<Space, 'resource_name' | 'partition_num' | 'replica_num' | EngineSetting>
 
 /**
  * The body with its simple values typed; the other values are checked here. Keys that only the server may set are left
  * out.
  */
-export interface SpaceRequest {
-  readonly name: string
-  readonly desc?: string
-  readonly resource_name?: string
-  readonly partition_num?: number
-  readonly replica_num?: number
+export interface SpaceRequest extends Partial<SpaceSettings>, Pick<Space, 'name' | 'desc'> {
   readonly fields: unknown
   readonly indexes?: unknown
   readonly partition_rule?: unknown
-  readonly refresh_interval?: number
-  readonly enable_id_cache?: boolean
-  readonly enable_realtime?: boolean
 }
 
 /** A valid request with every default applied. */
-export interface SpacePlan {
-  readonly name: string
-  readonly desc?: string
-  readonly resource_name: string
-  /** Partitions per range, or all partitions if the space has no rule. */
-  readonly partition_num: number
-  readonly replica_num: number
-  readonly fields: readonly FieldSpec[]
-  readonly indexes: readonly IndexSpec[]
-  readonly partition_rule?: PartitionRule
-  readonly space_properties: Readonly<Record<string, SpaceProperty>>
-  readonly refresh_interval: number
-  readonly enable_id_cache: boolean
-  readonly enable_realtime: boolean
+export interface SpacePlan
+  extends Required<SpaceSettings & Pick<Space, 'indexes'>>,
+    Pick<Space, 'name' | 'desc' | 'fields' | 'partition_rule' | 'space_properties'> {
   /** The range of each partition in slot order; empty names if there is no rule. */
   readonly partitionNames: readonly string[]
 }

@@ -60,25 +60,16 @@ export interface GroupLog {
   restart(index: number, term: number): Promise<void>
 }
 
-/** A group that keeps old segments of the log on disk. */
-export interface PinningGroup {
-  readonly group: PartitionId
-  readonly firstIndex: number
-  readonly lastIndex: number
-  /** The number of segments from the one with its oldest entry to the newest one. */
-  readonly segments: number
-}
-
 export interface SharedLog {
   /** Returns the group's log; it is empty for a new group. */
   group(id: PartitionId): GroupLog
   /** Returns the groups that have entries or had some. */
   groups(): readonly PartitionId[]
   /**
-   * Returns the groups that keep more segments on disk than a group should, the worst first. They should release the
-   * entries that they do not need.
+   * Returns the groups that keep more segments on disk than a group should. They should release the entries that
+   * they do not need.
    */
-  pinned(): readonly PinningGroup[]
+  pinned(): readonly PartitionId[]
   /** Removes a group from the log for good. */
   dropGroup(id: PartitionId): Promise<void>
   /** Waits for writes in progress; later appends are refused. Idempotent. */

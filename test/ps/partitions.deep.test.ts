@@ -270,7 +270,7 @@ describe('the log on disk', () => {
     await node.partitions.create(two, testSpace(2))
     await node.write(0, 5, one)
     for (let batch = 0; batch < 20; batch++) await node.write(batch * 100, 100, two)
-    expect(node.log.pinned()[0]?.group).toBe(one)
+    expect(node.log.pinned()).toContain(one)
     node.partitions.start()
     await until('few segments are left', async () => segmentNames(await node.files('raft')).length <= 3, 20_000)
     const after = await Node.start(await node.killed(), [one, two])

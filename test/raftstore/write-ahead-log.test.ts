@@ -221,7 +221,7 @@ describe('the log', () => {
     await log.group(one).truncatePrefix(100)
     const ends = [before[0] ?? '', before.at(-1) ?? '']
     await until('only the first and last segments are left', async () => `${await segments(disk)}` === `${ends}`)
-    expect(log.pinned()).toEqual([{group: two, firstIndex: 1, lastIndex: 2, segments: 2}])
+    expect(log.pinned()).toEqual([two])
     log = await reopen(log, disk)
     expect(await read(log.group(two))).toEqual(entries(1, 2))
     expect(log.group(one)).toMatchObject({firstIndex: 101, lastIndex: 100})

@@ -32,19 +32,17 @@ export interface ConnectionEvents {
 }
 
 export class Connection {
-  readonly #stream: Stream
-  readonly #clock: Clock
-  readonly #events: ConnectionEvents
   readonly #parser = new FrameParser(helloBytesMax)
   #queue: {id: number; kind: FrameKind; payload: Uint8Array}[] = []
   #pingTimer: Timer | null = null
   #receivedAtMs: number
   #cause: Error | null = null
 
-  constructor(stream: Stream, clock: Clock, events: ConnectionEvents) {
-    this.#stream = stream
-    this.#clock = clock
-    this.#events = events
+  constructor(
+    private readonly stream: Stream,
+    private readonly clock: Clock,
+    private readonly events: ConnectionEvents,
+  ) {
     this.#receivedAtMs = clock.nowMs()
     stream.on('data', (chunk: Buffer) => this.#receive(chunk))
     stream.on('error', (error) => {
@@ -59,11 +57,11 @@ export class Connection {
   /** The peer is authenticated: it may send frames of any size, and the connection is closed if it stays silent. */
   trust(): void {
     this.#parser.frameBytesMax = frameBytesMax
-    this.#ping(this.#clock.nowMs())
+    this.#ping(this.clock.nowMs())
   }
 
   get outgoingBytes(): number {
-    return this.#stream.writableLength
+    return this.stream.writableLength
   }
 
   /** Sends the frame before the next event is handled, unless it joins a batch that `sendSoon` has started. */
@@ -73,25 +71,25 @@ export class Connection {
 
   /** Sends the frame at the end of this turn of the event loop, in one write with the other frames queued during the turn. */
   sendSoon(id: number, kind: FrameKind, payload: Uint8Array): void {
-    if (this.#queue.push({id, kind, payload}) === 1) this.#clock.soon(() => this.#flush())
+    if (this.#queue.push({id, kind, payload}) === 1) this.clock.soon(() => this.#flush())
   }
 
   /** Sends what is queued, then closes. */
   end(): void {
     this.#flush()
-    this.#stream.end()
+    this.stream.end()
   }
 
   destroy(cause?: Error): void {
     this.#cause ??= cause ?? null
-    this.#stream.destroy()
+    this.stream.destroy()
   }
 
   #receive(chunk: Buffer): void {
-    this.#receivedAtMs = this.#clock.nowMs()
+    this.#receivedAtMs = this.clock.nowMs()
     try {
       this.#parser.push(chunk, (frame) => {
-        if (!this.#stream.destroyed) this.#events.frame(frame)
+        if (!this.stream.destroyed) this.events.frame(frame)
       })
     } catch (thrown) {
       this.destroy(thrown instanceof Error ? thrown : new Error(String(thrown)))
@@ -101,13 +99,13 @@ export class Connection {
   #flush(): void {
     const queue = this.#queue
     this.#queue = []
-    if (queue.length === 0 || this.#stream.destroyed || this.#stream.writableEnded) return
+    if (queue.length === 0 || this.stream.destroyed || this.stream.writableEnded) return
     let joinedBytes = 0
     for (const {payload} of queue) joinedBytes += frameHeaderBytes + joinedSize(payload)
     const joined = Buffer.allocUnsafe(joinedBytes)
     let written = 0
     let at = 0
-    this.#stream.cork()
+    this.stream.cork()
     for (const {id, kind, payload} of queue) {
       writeFrameHeader(joined, at, id, kind, payload.length)
       at += frameHeaderBytes
@@ -115,18 +113,18 @@ export class Connection {
         joined.set(payload, at)
         at += payload.length
       } else if (payload.length > 0) {
-        this.#stream.write(joined.subarray(written, at))
-        this.#stream.write(payload)
+        this.stream.write(joined.subarray(written, at))
+        this.stream.write(payload)
         written = at
       }
     }
-    if (written < at) this.#stream.write(joined.subarray(written, at))
-    this.#stream.uncork()
+    if (written < at) this.stream.write(joined.subarray(written, at))
+    this.stream.uncork()
     if (this.outgoingBytes > outgoingBytesFatal) this.destroy(callFailed('the other node does not read its data'))
   }
 
   #ping(plannedMs: number): void {
-    const nowMs = this.#clock.nowMs()
+    const nowMs = this.clock.nowMs()
     // If this process was paused, data from the peer may still wait unread in the socket, so the silence is judged at
     // the next ping.
     const paused = nowMs - plannedMs > silenceMarginMs / 2
@@ -135,7 +133,7 @@ export class Connection {
       return
     }
     this.send(0, FrameKind.ping, noBytes)
-    this.#pingTimer = this.#clock.after(pingIntervalMs, () => this.#ping(nowMs + pingIntervalMs))
+    this.#pingTimer = this.clock.after(pingIntervalMs, () => this.#ping(nowMs + pingIntervalMs))
   }
 }
 

@@ -79,14 +79,12 @@ function jsonLog(logger: Logger, toConsole: boolean, fields: LogFields): Log {
 class RotatingFile {
   onLost: (lines: number) => void = () => {}
   readonly path: string
-  readonly #options: LogFileOptions
   #stream: RotatingFileStream | null
   #brokenAtMs = 0
   #lost = 0
   #closed: Promise<void> | null = null
 
-  constructor(options: LogFileOptions) {
-    this.#options = options
+  constructor(private readonly options: LogFileOptions) {
     this.path = join(options.directory, `${options.stem}.${options.level}.log`)
     this.#stream = this.#open()
   }
@@ -116,7 +114,7 @@ class RotatingFile {
   }
 
   #open(): RotatingFileStream {
-    const {files, sizeMiB} = this.#options
+    const {files, sizeMiB} = this.options
     const name = basename(this.path)
     const stream = createStream(
       (rotation) => (typeof rotation === 'number' && rotation > 0 ? `${name}.${rotation}` : name),

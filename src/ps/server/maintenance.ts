@@ -122,7 +122,7 @@ export class Maintenance {
         void this.#checkDisk()
       }
       void this.scrubber.tick(this.kept.stopping)
-      const pinning = new Set(this.host.sharedLog.pinned().map(({group}) => group))
+      const pinning = new Set(this.host.sharedLog.pinned())
       for (const [id, lifecycle] of [...this.kept.lifecycles])
         this.#tick(id, lifecycle, {now, isPinning: pinning.has(id)})
       const opened = this.kept.opened()

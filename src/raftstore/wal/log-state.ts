@@ -59,6 +59,10 @@ export class LogState {
     return null
   }
 
+  async closeSegments(): Promise<void> {
+    for (const segment of this.segments.values()) await segment.close()
+  }
+
   summaries(): GroupSummary[] {
     return [...this.groups.values()].flatMap((group) => group.summaries())
   }

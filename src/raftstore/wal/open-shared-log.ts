@@ -9,7 +9,6 @@
 import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
 import {type Disk, isDiskFull} from '../../env/disk.js'
-import type {Env} from '../../env/env.js'
 import {isDamage, writeSealed} from '../../env/files/sealed-file.js'
 import {BatchedAppends} from '../batched-appends.js'
 import type {GroupLog, StoredHardState} from '../log.js'
@@ -18,7 +17,7 @@ import type {GroupState} from './group-state.js'
 import {clearSuspicion, isSuspect, LogDamage, readDamage, writeDamage} from './log-damage.js'
 import {segmentNames} from './segment.js'
 import {type GroupDamage, Survey} from './survey.js'
-import {WriteAheadLog, type WriteAheadLogOptions} from './write-ahead-log.js'
+import {type LogEnv, WriteAheadLog, type WriteAheadLogOptions} from './write-ahead-log.js'
 
 export interface SharedLogOptions extends WriteAheadLogOptions {
   /** Returns the partitions on disk. One that a damaged log does not mention may have lost everything it had there. */
@@ -29,8 +28,6 @@ export interface OpenSharedLog {
   readonly log: WriteAheadLog
   readonly damage: LogDamage
 }
-
-type LogEnv = Pick<Env, 'clock' | 'disk' | 'random' | 'log' | 'failpoints'>
 
 /** What is known about a directory with damaged segments, in a file in it. */
 export interface DamagedLogNote {
@@ -50,30 +47,25 @@ export async function openSharedLog(env: LogEnv, options: SharedLogOptions): Pro
   if ((await readDamage(disk, directory)).replacing !== null) {
     await locked(disk, directory, () => replace(env, directory))
   }
-  if (!(await isSuspect(disk, directory))) {
+  const open = async () => {
     const log = new WriteAheadLog(env, options)
-    const fault = await log.start().then(
-      () => null,
-      (thrown: unknown) => thrown,
-    )
-    if (fault === null) return {log, damage: await damageIn(disk, directory)}
-    if (!isDamage(fault)) throw fault
-    env.log.error('wal.damaged', {directory, error: String(fault)})
+    await log.start()
+    return {log, damage: new LogDamage(disk, directory, (await readDamage(disk, directory)).groups)}
+  }
+  try {
+    if (!(await isSuspect(disk, directory))) return await open()
+  } catch (thrown) {
+    if (!isDamage(thrown)) throw thrown
+    env.log.error('wal.damaged', {directory, error: String(thrown)})
   }
   await locked(disk, directory, () => repair(env, options))
-  const log = new WriteAheadLog(env, options)
-  await log.start()
-  return {log, damage: await damageIn(disk, directory)}
+  return open()
 }
 
 /** Returns the directories with damaged segments that were replaced, oldest first. */
 export async function damagedLogs(disk: Disk, directory: string): Promise<string[]> {
   const names = (await disk.list(directory)).filter((name) => damagedName.test(name))
   return names.sort((a, b) => numberOf(a) - numberOf(b)).map((name) => join(directory, name))
-}
-
-async function damageIn(disk: Disk, directory: string): Promise<LogDamage> {
-  return new LogDamage(disk, directory, (await readDamage(disk, directory)).groups)
 }
 
 async function locked(disk: Disk, directory: string, task: () => Promise<void>): Promise<void> {
@@ -111,7 +103,7 @@ async function repair(env: LogEnv, options: SharedLogOptions): Promise<void> {
       throw exhausted(`the disk has no room for a new log in place of the damaged one in ${directory}`, thrown)
     throw thrown
   } finally {
-    await survey.close()
+    await survey.state.closeSegments()
   }
   const kept = (await damagedLogs(disk, directory)).at(-1) ?? ''
   const into = `damaged-${numberOf(kept) + 1}`
@@ -173,16 +165,13 @@ export function inUnusedTerm(term: number): Pick<StoredHardState, 'term' | 'vote
 function union(before: readonly GroupDamage[], found: readonly GroupDamage[]): GroupDamage[] {
   const all = new Map(before.map((damage) => [damage.group, damage]))
   for (const damage of found) {
-    const earlier = all.get(damage.group)
-    if (earlier === undefined) all.set(damage.group, damage)
-    else {
-      all.set(damage.group, {
-        group: damage.group,
-        lost: [...earlier.lost, ...damage.lost].sort(([a], [b]) => a - b),
-        through: Math.max(earlier.through, damage.through),
-        mayLackEntries: earlier.mayLackEntries || damage.mayLackEntries,
-      })
-    }
+    const earlier = all.get(damage.group) ?? {lost: [], through: 0, mayLackEntries: false}
+    all.set(damage.group, {
+      group: damage.group,
+      lost: [...earlier.lost, ...damage.lost].sort(([a], [b]) => a - b),
+      through: Math.max(earlier.through, damage.through),
+      mayLackEntries: earlier.mayLackEntries || damage.mayLackEntries,
+    })
   }
   return [...all.values()]
 }

@@ -8,7 +8,7 @@
 import {type Disk, isDiskFull, readBytesAt, writeFileAtomic} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {Failpoints} from '../../env/failpoints.js'
-import {type LogPosition, logStart, readDurableEnd, truncation} from './durable-end.js'
+import {logStart, readDurableEnd, truncation, type WalPosition} from './durable-end.js'
 import {decodeFooter, decodeTrailer, footerIn, trailerBytes} from './footer.js'
 import {LogState} from './log-state.js'
 import {endsWithOpening} from './opening.js'
@@ -37,13 +37,13 @@ export async function recover(
     await failpoints.hit('wal.recover.after')
     return recovered
   } catch (thrown) {
-    await recovery.close()
+    await recovery.state.closeSegments()
     throw thrown
   }
 }
 
 class Recovery {
-  readonly #state = new LogState()
+  readonly state = new LogState()
   #active: Segment | null = null
   #tornBytes = 0
 
@@ -63,15 +63,11 @@ class Recovery {
     else await this.#rewrite(last)
     for (const name of names) await this.#segment(name, name === last)
     if (unfinished !== undefined) await this.#discard(unfinished)
-    for (const group of this.#state.groups.values()) {
+    for (const group of this.state.groups.values()) {
       const missing = group.settle()
       if (missing !== null) throw corrupt(this.directory, 0, `entry ${missing} of partition ${group.id} is missing`)
     }
-    return {state: this.#state, active: this.#active, lastSequence, tornBytes: this.#tornBytes}
-  }
-
-  async close(): Promise<void> {
-    for (const segment of this.#state.segments.values()) await segment.close()
+    return {state: this.state, active: this.#active, lastSequence, tornBytes: this.#tornBytes}
   }
 
   /**
@@ -111,7 +107,7 @@ class Recovery {
     const segment = await this.#open(name)
     const path = `${this.directory}/${name}`
     if (segment === null) throw corrupt(path, 0, 'the file header is damaged')
-    this.#state.segments.set(segment.sequence, segment)
+    this.state.segments.set(segment.sequence, segment)
     const size = await segment.file.size()
     if (!isLast && (await this.#fromFooter(segment, size))) return
     const bytes = await readBytesAt(segment.file, 0, size)
@@ -121,7 +117,7 @@ class Recovery {
     if (!scan.sealed && !isLast) throw corrupt(path, scan.end, 'damaged record in a complete file')
     if (!scan.sealed && !isTornTail(bytes, scan, segment.salt))
       throw corrupt(path, scan.end, 'damaged record before valid ones')
-    for (const record of scan.records) this.#state.apply(record, record.offset, segment)
+    for (const record of scan.records) this.state.apply(record, record.offset, segment)
     if (isLast) await this.#resume(segment, scan, size)
   }
 
@@ -148,7 +144,7 @@ class Recovery {
     const path = `${this.directory}/${name}`
     const sequence = Number.parseInt(name, 10)
     const bytes = Buffer.from((await this.disk.readFile(path)) ?? [])
-    const {segments, groups} = this.#state
+    const {segments, groups} = this.state
     const isNext = segments.size === 0 || segments.has(sequence - 1)
     if (!isNext || !endsWithOpening(bytes, decodeHeader(bytes, sequence, path), groups.size))
       throw corrupt(path, 0, 'the beginning of the file is damaged')
@@ -173,7 +169,7 @@ class Recovery {
     this.#active = segment
   }
 
-  async #checkEnd(found: LogPosition): Promise<void> {
+  async #checkEnd(found: WalPosition): Promise<void> {
     const durable = await readDurableEnd(this.disk, this.directory)
     const fault = truncation(durable, found)
     const offset = found.sequence === durable.sequence ? found.offset : 0
@@ -189,8 +185,8 @@ class Recovery {
     const footer = footerIn(await readBytesAt(file, footerOffset, size - trailerBytes - footerOffset), salt)
     const opening = await readOpening(segment)
     if (footer === null || opening === null) return false
-    this.#state.apply(opening, opening.offset, segment)
-    for (const entry of decodeFooter(footer.payload)) this.#state.addEntry(entry, segment)
+    this.state.apply(opening, opening.offset, segment)
+    for (const entry of decodeFooter(footer.payload)) this.state.addEntry(entry, segment)
     return true
   }
 }

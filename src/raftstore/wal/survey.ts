@@ -88,7 +88,7 @@ export class Survey {
       survey.#settle()
       return survey
     } catch (thrown) {
-      await survey.close()
+      await survey.state.closeSegments()
       throw thrown
     }
   }
@@ -101,10 +101,6 @@ export class Survey {
   /** Whether records of groups that no record names may be lost. */
   get mayLackGroups(): boolean {
     return this.#unreadBytes > 0
-  }
-
-  async close(): Promise<void> {
-    for (const segment of this.state.segments.values()) await segment.close()
   }
 
   /**

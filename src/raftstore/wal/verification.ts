@@ -3,9 +3,10 @@
  * through their footers. It changes nothing, not even what a start would cut off, and continues with the next segment
  * after damage.
  */
+import {basename} from 'node:path'
 import {type Disk, readBytesAt, withFile} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
-import {type LogPosition, logStart, readDurableEnd, truncation} from './durable-end.js'
+import {logStart, readDurableEnd, truncation, type WalPosition} from './durable-end.js'
 import {decodeFooter, decodeTrailer, trailerBytes} from './footer.js'
 import {LogState} from './log-state.js'
 import {endsWithOpening} from './opening.js'
@@ -33,7 +34,7 @@ export async function* verifyLog(disk: Disk, directory: string): AsyncGenerator<
   let isWhole = true
   for (const [at, name] of names.entries()) {
     const isLast = at === names.length - 1
-    const verified = await verifySegment(disk, {directory, name, isLast, state}, durable)
+    const verified = await verifySegment(disk, `${directory}/${name}`, isLast, state, durable)
     isWhole &&= verified.state !== 'damaged'
     yield isLast && isWhole ? withMissing(verified, state) : verified
   }
@@ -50,18 +51,10 @@ function withMissing(last: VerifiedSegment, state: LogState): VerifiedSegment {
   return last
 }
 
-interface SegmentFile {
-  readonly directory: string
-  readonly name: string
-  readonly isLast: boolean
-  readonly state: LogState
-}
-
-async function verifySegment(disk: Disk, {directory, name, isLast, state}: SegmentFile, durable: LogPosition) {
-  const path = `${directory}/${name}`
+async function verifySegment(disk: Disk, path: string, isLast: boolean, state: LogState, durable: WalPosition) {
   return withFile(disk, path, {readOnly: true}, async (file): Promise<VerifiedSegment> => {
     const bytes = await readBytesAt(file, 0, await file.size())
-    const sequence = Number.parseInt(name, 10)
+    const sequence = Number.parseInt(basename(path), 10)
     const salt = decodeHeader(bytes, sequence, path)
     const scan = scanRecords(bytes, segmentHeaderBytes, salt ?? 0)
     const summary = {path, bytes: bytes.length, records: salt === null ? 0 : scan.records.length}

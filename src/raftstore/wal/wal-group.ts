@@ -20,7 +20,6 @@ interface Bounds {
 }
 
 export class WalGroup implements GroupLog {
-  readonly #log: WalAccess
   /** The bounds that the log will have once everything submitted is durable; null if they equal the current ones. */
   #accepted: Bounds | null = null
   /**
@@ -31,10 +30,8 @@ export class WalGroup implements GroupLog {
 
   constructor(
     readonly group: PartitionId,
-    log: WalAccess,
-  ) {
-    this.#log = log
-  }
+    private readonly log: WalAccess,
+  ) {}
 
   get firstIndex(): number {
     return this.#state?.firstIndex ?? 1
@@ -84,7 +81,7 @@ export class WalGroup implements GroupLog {
 
   read(from: number): AsyncIterable<LogEntry> {
     assert(from >= this.firstIndex, 'only entries that are kept can be read')
-    return readEntries(this.#log.state(), this.group, from)
+    return readEntries(this.log.state(), this.group, from)
   }
 
   async truncatePrefix(index: number, term = 0): Promise<void> {
@@ -116,12 +113,12 @@ export class WalGroup implements GroupLog {
   }
 
   get #state(): GroupState | undefined {
-    return this.#log.state().groups.get(this.group)
+    return this.log.state().groups.get(this.group)
   }
 
   #write(records: readonly WalRecord[], bounds: Bounds): Promise<void> {
     try {
-      const written = this.#log.write(records)
+      const written = this.log.write(records)
       this.#accepted = bounds
       return written
     } catch (thrown) {

@@ -25,20 +25,23 @@
 import {type PartitionId, partitionId} from '../../entity/ids.js'
 import {getOrMake} from '../../entity/maps.js'
 import {nextTurn, type Timer} from '../../env/clock.js'
-import {type Disk, isDiskFull} from '../../env/disk.js'
+import {isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {DirectoryLock} from '../../env/process/directory-lock.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {PinningGroup, SharedLog} from '../log.js'
+import type {SharedLog} from '../log.js'
 import {writeDurableEnd} from './durable-end.js'
 import {exhausted} from './exhausted.js'
+import {noSegment} from './group-state.js'
 import {LogState} from './log-state.js'
 import {openingRecord} from './opening.js'
 import {recordBytes, type WalRecord} from './record.js'
 import {recover} from './recovery.js'
 import {Segment, SyncFailed, segmentName} from './segment.js'
 import {WalGroup} from './wal-group.js'
+
+export type LogEnv = Pick<Env, 'clock' | 'disk' | 'random' | 'log' | 'failpoints'>
 
 export interface WriteAheadLogOptions {
   readonly directory: string
@@ -80,9 +83,6 @@ interface Change {
 }
 
 export class WriteAheadLog implements SharedLog {
-  readonly #disk: Disk
-  readonly #env: Pick<Env, 'clock' | 'disk' | 'random' | 'log' | 'failpoints'>
-  readonly #options: WriteAheadLogOptions
   readonly #handles = new Map<number, WalGroup>()
   #state = new LogState()
   #active: Segment | null = null
@@ -104,27 +104,26 @@ export class WriteAheadLog implements SharedLog {
     return {changes: this.#changes, syncs: this.#syncs}
   }
 
-  constructor(env: Pick<Env, 'clock' | 'disk' | 'random' | 'log' | 'failpoints'>, options: WriteAheadLogOptions) {
-    this.#disk = env.disk
-    this.#env = env
-    this.#options = options
-  }
+  constructor(
+    private readonly env: LogEnv,
+    private readonly options: WriteAheadLogOptions,
+  ) {}
 
   /** Errors: DATA_DIR_LOCKED, DATA_DIR_UNWRITABLE, DATA_CORRUPT. */
   async start(): Promise<void> {
-    const {directory} = this.#options
-    this.#lock = await this.#disk.lock(directory)
+    const {directory} = this.options
+    this.#lock = await this.env.disk.lock(directory)
     try {
-      const {state, active, lastSequence, tornBytes} = await recover(this.#env, directory)
+      const {state, active, lastSequence, tornBytes} = await recover(this.env, directory)
       this.#state = state
-      this.#lastSequence = Math.max(lastSequence, this.#options.after ?? 0)
+      this.#lastSequence = Math.max(lastSequence, this.options.after ?? 0)
       this.#active = active ?? (await this.#begin())
-      if (tornBytes > 0) this.#env.log.warn('wal.tail.cut', {directory, tornBytes})
+      if (tornBytes > 0) this.env.log.warn('wal.tail.cut', {directory, tornBytes})
     } catch (thrown) {
       await this.#closeFiles()
       throw thrown
     }
-    this.#env.log.info('wal.opened', {directory, segments: this.#state.segments.size, groups: this.#state.groups.size})
+    this.env.log.info('wal.opened', {directory, segments: this.#state.segments.size, groups: this.#state.groups.size})
     await this.#removeDead()
   }
 
@@ -141,18 +140,12 @@ export class WriteAheadLog implements SharedLog {
     await this.group(id).drop()
   }
 
-  pinned(): PinningGroup[] {
-    const {segmentsMax = segmentsMaxDefault} = this.#options
-    if (this.#state.segments.size <= segmentsMax) return []
-    const sequences = [...this.#state.segments.keys()]
-    const pinning: PinningGroup[] = []
-    for (const {id, entries, firstIndex, lastIndex} of this.#state.groups.values()) {
-      const oldest = entries.at(firstIndex)
-      if (oldest === null) continue
-      const segments = sequences.length - sequences.indexOf(oldest.segment)
-      if (segments > segmentsMax) pinning.push({group: partitionId(id), firstIndex, lastIndex, segments})
-    }
-    return pinning.sort((a, b) => b.segments - a.segments)
+  pinned(): PartitionId[] {
+    const {segmentsMax = segmentsMaxDefault} = this.options
+    const surplus = new Set([...this.#state.segments.keys()].slice(0, -segmentsMax))
+    return [...this.#state.groups.values()]
+      .filter(({entries, firstIndex}) => surplus.has(entries.at(firstIndex)?.segment ?? noSegment))
+      .map(({id}) => partitionId(id))
   }
 
   close(): Promise<void> {
@@ -165,12 +158,12 @@ export class WriteAheadLog implements SharedLog {
     this.#markerTimer?.cancel()
     await this.#writeMarker()
     await this.#closeFiles()
-    const {directory} = this.#options
-    this.#env.log.info('wal.closed', {directory, changes: this.#changes, syncs: this.#syncs})
+    const {directory} = this.options
+    this.env.log.info('wal.closed', {directory, changes: this.#changes, syncs: this.#syncs})
   }
 
   async #closeFiles(): Promise<void> {
-    for (const segment of this.#state.segments.values()) await segment.close()
+    await this.#state.closeSegments()
     await this.#lock?.release()
   }
 
@@ -197,9 +190,9 @@ export class WriteAheadLog implements SharedLog {
     let shared = 0
     for (;;) {
       // Callers whose promises were just resolved can queue their next changes, which are then written together.
-      await nextTurn(this.#env.clock)
+      await nextTurn(this.env.clock)
       if (shared >= sharedRecordsMin && recordsIn(this.#queue) < batchRecordsMin)
-        await this.#env.clock.sleep(batchWaitMs)
+        await this.env.clock.sleep(batchWaitMs)
       if (this.#isMarkerDue) await this.#writeMarker()
       const batch = this.#nextBatch()
       if (batch.length === 0) break
@@ -223,7 +216,7 @@ export class WriteAheadLog implements SharedLog {
 
   #scheduleMarker(): void {
     if (this.#markerTimer !== null || this.#failure !== null || this.#active?.hasTrailingMarker !== false) return
-    this.#markerTimer = this.#env.clock.after(markerAfterMs, () => {
+    this.#markerTimer = this.env.clock.after(markerAfterMs, () => {
       this.#markerTimer = null
       this.#isMarkerDue = true
       this.#writing ??= this.#write()
@@ -244,9 +237,9 @@ export class WriteAheadLog implements SharedLog {
     const synced = {sequence: segment.sequence, offset: segment.end}
     try {
       await segment.writeMarker(record)
-      await writeDurableEnd(this.#disk, this.#options.directory, synced)
+      await writeDurableEnd(this.env.disk, this.options.directory, synced)
     } catch (thrown) {
-      this.#env.log.warn('wal.unvouched', {path: segment.path, error: thrown})
+      this.env.log.warn('wal.unvouched', {path: segment.path, error: thrown})
     }
   }
 
@@ -270,11 +263,11 @@ export class WriteAheadLog implements SharedLog {
     let segment = this.#active
     assert(segment !== null, 'an open log has a segment to append to')
     const bytes = records.reduce((sum, record) => sum + recordBytes(record), 0)
-    const segmentBytes = this.#options.segmentBytes ?? segmentBytesDefault
+    const segmentBytes = this.options.segmentBytes ?? segmentBytesDefault
     // If somebody has deleted the log, its open files are all that is left. No other can be added, and a failure would end
     // the process, and with it the last copies of partitions that are still to be moved.
     const isDue = segment.holdsRecords && segment.end + bytes > segmentBytes
-    if (isDue && (await this.#disk.exists(segment.path))) segment = await this.#roll(segment)
+    if (isDue && (await this.env.disk.exists(segment.path))) segment = await this.#roll(segment)
     let offsets: number[]
     try {
       offsets = await segment.append(records)
@@ -294,25 +287,25 @@ export class WriteAheadLog implements SharedLog {
       this.#active = next
       return next
     } catch (thrown) {
-      const next = `${this.#options.directory}/${segmentName(this.#lastSequence + 1)}`
-      if (lacksDescriptor(thrown) && !(await this.#disk.exists(next))) {
+      const next = `${this.options.directory}/${segmentName(this.#lastSequence + 1)}`
+      if (lacksDescriptor(thrown) && !(await this.env.disk.exists(next))) {
         await full.cutBack()
         throw exhausted('too many files are open', thrown)
       }
       if (!isFull(thrown)) throw thrown
       // The unfinished next segment must be removed durably before the full one is written to again.
-      await this.#disk.remove(next)
-      await this.#disk.syncDirectory(this.#options.directory)
+      await this.env.disk.remove(next)
+      await this.env.disk.syncDirectory(this.options.directory)
       await full.cutBack()
       throw exhausted('the disk is full', thrown)
     }
   }
 
   async #begin(): Promise<Segment> {
-    const {directory} = this.#options
+    const {directory} = this.options
     const sequence = this.#lastSequence + 1
     const opening = openingRecord(this.#state.summaries())
-    const segment = await Segment.create(this.#env, directory, sequence, opening)
+    const segment = await Segment.create(this.env, directory, sequence, opening)
     this.#state.segments.set(sequence, segment)
     this.#lastSequence = sequence
     return segment
@@ -326,19 +319,19 @@ export class WriteAheadLog implements SharedLog {
       if (segment === this.#active || segment.live > 0) continue
       this.#state.segments.delete(segment.sequence)
       try {
-        await segment.remove(this.#disk)
+        await segment.remove(this.env.disk)
       } catch (thrown) {
-        this.#env.log.warn('wal.segment.kept', {path: segment.path, error: thrown})
+        this.env.log.warn('wal.segment.kept', {path: segment.path, error: thrown})
       }
     }
   }
 
   /** Changes that were queued after the refused ones may rely on them, so they are refused too. */
   #refuse(batch: readonly Change[], error: CodedError): void {
-    const nowMs = this.#env.clock.nowMs()
+    const nowMs = this.env.clock.nowMs()
     if (nowMs - this.#refusalNotedAt >= refusalNoteMs) {
       this.#refusalNotedAt = nowMs
-      this.#env.log.warn('wal.refused', {error})
+      this.env.log.warn('wal.refused', {error})
     }
     for (const change of [...batch, ...this.#takeQueue()]) change.reject(error)
     for (const group of this.#handles.values()) group.forgetAccepted()
@@ -347,13 +340,13 @@ export class WriteAheadLog implements SharedLog {
   #fail(batch: readonly Change[], thrown: unknown): void {
     const failure = thrown instanceof Error ? thrown : new Error(String(thrown))
     this.#failure = failure
-    this.#env.log.error('wal.failed', {error: failure})
+    this.env.log.error('wal.failed', {error: failure})
     const error = new CodedError('INTERNAL_ERROR', `the write-ahead log failed: ${failure.message}`, {
       outcome: 'unknown',
       cause: failure,
     })
     for (const change of [...batch, ...this.#takeQueue()]) change.reject(error)
-    this.#options.onFatal?.(failure)
+    this.options.onFatal?.(failure)
   }
 
   #takeQueue(): Change[] {
