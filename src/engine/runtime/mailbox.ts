@@ -1,6 +1,6 @@
 /**
  * Shared memory in which a worker gets short tasks and returns their outputs. Nothing is cloned, and a message is sent only to
- * wake a thread that has returned to its event loop. Between tasks, the worker waits on a futex, which wakes it sooner.
+ * wake a thread that has run out of work.
  *
  * ```
  *         post          take           answer             collect
@@ -14,7 +14,7 @@ export const slots = 32
 const slotBytes = 256 * 1024
 /** The state of a slot is the id of the task that waits in it, or one of these. */
 const [taken, answered] = [0, -1]
-/** After the states comes a flag for each of the two threads, which is 1 if it must be woken by a message, and then the futex. */
+/** After the states comes a flag for each of the two threads, which is 1 if it must be woken. */
 export const [runtimeSide, workerSide] = [0, 1]
 const headBytes = 256
 
@@ -101,30 +101,16 @@ export class Mailbox {
   readonly slots: readonly Slot[]
   readonly #states: Int32Array
   readonly #asleep: Int32Array
-  /** 1 if `notify` was called since the worker's last `wait`. */
-  readonly #futex: Int32Array
 
   constructor(readonly memory = new SharedArrayBuffer(headBytes + slots * slotBytes)) {
     this.#states = new Int32Array(memory, 0, slots)
     this.#asleep = new Int32Array(memory, this.#states.byteLength, 2)
-    this.#futex = new Int32Array(memory, this.#states.byteLength + this.#asleep.byteLength, 1)
     this.slots = Array.from({length: slots}, (_, index) => new Slot(index, memory))
   }
 
   /** An id is between 1 and 2^31. */
   post({index}: Slot, id: number): void {
     Atomics.store(this.#states, index, id)
-    this.notify()
-  }
-
-  notify(): void {
-    if (Atomics.exchange(this.#futex, 0, 1) === 0) Atomics.notify(this.#futex, 0)
-  }
-
-  /** Blocks the worker until `notify`, unless that was called since the last wait. Returns false after a timeout. */
-  wait(timeoutMs: number): boolean {
-    Atomics.wait(this.#futex, 0, 0, timeoutMs)
-    return Atomics.exchange(this.#futex, 0, 0) === 1
   }
 
   /** The id of the task that has waited longest; 0 if none waits. */

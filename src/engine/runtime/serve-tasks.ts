@@ -13,12 +13,10 @@ import {Mailbox, runtimeSide, type Slot, workerSide} from './mailbox.js'
 import type {AnyTask, AttachedArena, Region} from './runtime.js'
 import {thrownData, type WorkerOrder, type WorkerReport, type WorkerStart} from './worker-messages.js'
 
-/** After so many pauses, or tasks from the mailbox, the event loop turns in any case, for the sake of its timers. */
-const stepsPerTurn = 64
+/** One pause in so many lets the event loop turn in any case, for the sake of its timers. */
+const pausesPerTurn = 64
 /** Tasks that have paused get their turn after so many from the mailbox. */
 const postedPerTurn = 8
-/** After a task from the mailbox, the worker waits this long for the next one before it returns to its event loop. */
-const lingerMs = 5
 /**
  * While the server gets small requests, a build sleeps this long after each such time of work. A low priority is not enough: a thread
  * that waits for the core may get it only at the kernel's next tick, up to 4 ms later.
@@ -55,10 +53,8 @@ export function serveTasks(tasks: readonly AnyTask[]): void {
   }
 
   function emptyMailbox(): void {
-    for (let tasks = 0; tasks < (callers.size === 0 ? stepsPerTurn : postedPerTurn); tasks++) {
-      const mayBlock = tasks > 0 && callers.size === 0
+    for (let tasks = 0; tasks < postedPerTurn || callers.size === 0; tasks++) {
       let id = mailbox.firstWaiting()
-      while (id === 0 && mayBlock && !hasOrders() && mailbox.wait(lingerMs)) id = mailbox.firstWaiting()
       if (id === 0) {
         mailbox.setAsleep(workerSide, true)
         id = mailbox.firstWaiting()
@@ -84,7 +80,7 @@ export function serveTasks(tasks: readonly AnyTask[]): void {
       throwIfGone(caller)
       if (start.work !== 'searches') giveWay()
       const isAlone = callers.size === 1 && !hasOrders() && mailbox.firstWaiting() === 0
-      return isAlone && ++pauses % stepsPerTurn !== 0 ? undefined : nextTurn(systemClock)
+      return isAlone && ++pauses % pausesPerTurn !== 0 ? undefined : nextTurn(systemClock)
     }
     try {
       const task = tasksByName.get(name)

@@ -121,7 +121,6 @@ export class TaskWorker {
   send(order: WorkerOrder): void {
     this.#thread.send(order)
     Atomics.add(this.#ordersSent, 0, 1)
-    this.#mailbox.notify()
   }
 
   stop(): void {

@@ -1,7 +1,6 @@
 /** Short searches that overlap: they reach a worker through its mailbox, and the calling thread helps. */
 import {threadId} from 'node:worker_threads'
 import {expect, test, vi} from 'vitest'
-import {Mailbox} from '../../../src/engine/runtime/mailbox.js'
 import {until} from '../../harness/until.js'
 import {trialRuntime} from './trial-runtime.js'
 import {addUp, goWrong, newGate, whereAmI, workUntilOpen} from './trial-tasks.js'
@@ -25,13 +24,6 @@ async function started() {
   }
   return {runtime, worker, onWorker}
 }
-
-test('a task that is posted just before the worker waits ends that wait, and no later one', () => {
-  const ours = new Mailbox()
-  const theirs = new Mailbox(ours.memory)
-  for (const slot of ours.slots.slice(0, 2)) ours.post(slot, slot.index + 1)
-  expect([theirs.wait(60_000), theirs.wait(1)]).toEqual([true, false])
-})
 
 test('the worker and the calling thread share them, and each gets its own answer', async () => {
   const {runtime, worker} = await started()
