@@ -58,20 +58,9 @@ export class CountService {
     }))
     const loadBalance = readLoadBalance(request.loadBalance)
     const ask = async (facets: readonly FacetQuery[]) => {
-      const call = (partitionId: PartitionId, atLeast: number) => ({
-        partitionId,
-        atLeast,
-        filter,
-        facets,
-        leader: loadBalance === 'leader',
-      })
-      const answers = await refusing('unprocessable', () =>
-        Promise.all(
-          partitions.map((partition) =>
-            this.parts.scatter.read(space, partition, 'count', call, {loadBalance, context}),
-          ),
-        ),
-      )
+      const read = (id: PartitionId) =>
+        this.parts.scatter.read(space, id, 'count', {filter, facets}, {loadBalance, context})
+      const answers = await refusing('unprocessable', () => Promise.all(partitions.map(read)))
       const parsed = answers.map(({facets}) => parseJson(facets) as readonly Facet[])
       const total = answers.reduce((sum, {documents}) => sum + documents, 0)
       return {total, facets: facets.map((_, at) => sumOf(parsed.flatMap((ofPartition) => ofPartition[at] ?? [])))}

@@ -53,9 +53,9 @@ export class DeleteService {
       return {filter: filter && withKeyFilter(filter, space, context), partitions: partitionsOf(space, request)}
     })
     if (filter !== null && request.all) {
-      const ask = (partitionId: PartitionId) => ({partitionId, filter, limit: deletedAtOnce})
+      const body = {filter, limit: deletedAtOnce}
       return rounds.run(partitions, this.parts.spaces.unfinished(request, space), (partition) => async () => {
-        const {deleted, more} = await this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context)
+        const {deleted, more} = await this.parts.scatter.write(space, partition, 'deleteByFilter', body, context)
         return {count: deleted.length, more: more ?? deleted.length > 0}
       })
     }
@@ -97,8 +97,8 @@ export class DeleteService {
   ): Promise<readonly string[]> {
     const ids = wanted.filter((id) => !own.includes(id))
     if (ids.length === 0) return []
-    const ask = (partitionId: PartitionId) => ({partitionId, ids, projection: onlyIds, leader: true})
-    const {documents} = await this.parts.scatter.write(space, partition, 'get', ask, context)
+    const body = {ids, projection: onlyIds, leader: true}
+    const {documents} = await this.parts.scatter.write(space, partition, 'get', body, context)
     return documents.map(({id}) => id)
   }
 
@@ -111,11 +111,10 @@ export class DeleteService {
     if (ids.length === 0) return []
     const filter = idsWithinKeyFilter(ids, space, context)
     if (filter !== null) {
-      const ask = (partitionId: PartitionId) => ({partitionId, filter, limit: ids.length})
-      return (await this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context)).deleted
+      const body = {filter, limit: ids.length}
+      return (await this.parts.scatter.write(space, partition, 'deleteByFilter', body, context)).deleted
     }
-    const ask = (partitionId: PartitionId) => ({partitionId, ids})
-    return (await this.parts.scatter.write(space, partition, 'delete', ask, context)).deleted
+    return (await this.parts.scatter.write(space, partition, 'delete', {ids}, context)).deleted
   }
 
   async #byFilter(
@@ -126,9 +125,9 @@ export class DeleteService {
     context: RequestContext,
   ): Promise<DeleteReply> {
     const bytesMax = Math.floor(limits.result.max / partitions.length)
-    const ask = (partitionId: PartitionId) => ({partitionId, filter, limit: request.page.limit, bytesMax})
+    const body = {filter, limit: request.page.limit, bytesMax}
     const outcomes = await outcomesOf(partitions, (partition) =>
-      this.parts.scatter.write(space, partition, 'deleteByFilter', ask, context).catch((thrown) => {
+      this.parts.scatter.write(space, partition, 'deleteByFilter', body, context).catch((thrown) => {
         if (!isAnswerTooLarge(thrown)) throw thrown
         throw paramError(
           `nothing was deleted in partition ${partition}: the ids exceed its share of an answer of ${limits.result.max} bytes; use a lower limit, and repeat the delete while its answer has "more"`,

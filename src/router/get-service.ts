@@ -112,17 +112,9 @@ export class GetService {
     docids: readonly number[],
     next: boolean,
   ): Promise<readonly (StoredDocument | CodedError | null)[]> {
-    const leader = loadBalance === 'leader'
-    const ask = (partitionId: PartitionId, atLeast: number) => ({
-      partitionId,
-      docids,
-      next,
-      projection,
-      leader,
-      atLeast,
-    })
+    const body = {docids, next, projection}
     try {
-      const {documents, found} = await this.scatter.read(space, partition, 'getByDocid', ask, {loadBalance, context})
+      const {documents, found} = await this.scatter.read(space, partition, 'getByDocid', body, {loadBalance, context})
       const hits = documents[Symbol.iterator]()
       return found.map((isHit) => (isHit ? (hits.next().value ?? null) : null))
     } catch (thrown) {
@@ -154,22 +146,13 @@ export class GetService {
         addTo(idsByPartition, partition, id)
       }
     }
-    const leader = loadBalance === 'leader'
     const read = (partition: PartitionId, bytesMax: number) => {
       const wanted = idsByPartition.get(partition) ?? []
-      const ask = (partitionId: PartitionId, atLeast: number) => ({
-        partitionId,
-        ids: wanted,
-        projection,
-        leader,
-        atLeast,
-        bytesMax,
-      })
+      const body = {ids: wanted, projection, bytesMax}
       const filter = idsWithinKeyFilter(wanted, space, context)
-      if (filter === null) return this.scatter.read(space, partition, 'get', ask, {loadBalance, context})
-      const query = {filter, offset: 0, limit: wanted.length}
-      const askOwn = (partitionId: PartitionId, atLeast: number) => ({...ask(partitionId, atLeast), ...query})
-      return this.scatter.read(space, partition, 'query', askOwn, {loadBalance, context})
+      if (filter === null) return this.scatter.read(space, partition, 'get', body, {loadBalance, context})
+      const query = {...body, filter, offset: 0, limit: wanted.length}
+      return this.scatter.read(space, partition, 'query', query, {loadBalance, context})
     }
     const outcomes = await boundedOutcomes(
       [...idsByPartition.keys()],

@@ -5,12 +5,12 @@
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
-import type {PsRequest} from '../rpc/ps-api.js'
 import {requirePartition} from './get-service.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
 import {refusing} from './refusal.js'
 import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
+import type {CallBody} from './scatter.js'
 import type {SpaceNames} from './space-lookup.js'
 
 /** Counts of zero are omitted, as in Vearch. */
@@ -36,32 +36,32 @@ export class IndexService {
   async flush(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const outcomes = await outcomesOf(chosenPartitions(space, request), (partition) =>
-      this.parts.scatter.write(space, partition, 'flush', (partitionId) => ({partitionId}), context),
+      this.parts.scatter.write(space, partition, 'flush', {}, context),
     )
     return counted(outcomes)
   }
 
   /** Starts a merge on every replica. A replica answers first and then continues on its own. */
   forceMerge(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
-    return this.#everywhere('forceMerge', request, (partitionId) => ({partitionId}), context)
+    return this.#everywhere('forceMerge', request, {}, context)
   }
 
   /** Starts a rebuild in the same way as `forceMerge`. */
   rebuild(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
     const {dropBeforeRebuild} = request
-    return this.#everywhere('rebuildIndex', request, (partitionId) => ({partitionId, dropBeforeRebuild}), context)
+    return this.#everywhere('rebuildIndex', request, {dropBeforeRebuild}, context)
   }
 
   async #everywhere<M extends 'forceMerge' | 'rebuildIndex'>(
     method: M,
     request: IndexRequest,
-    ask: (partition: PartitionId) => PsRequest<M>,
+    body: CallBody<M>,
     context: RequestContext,
   ): Promise<IndexReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const partitions = chosenPartitions(space, request)
     const outcomes = await Promise.all(
-      partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, ask, context)),
+      partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, body, context)),
     )
     return counted(outcomes.flat())
   }

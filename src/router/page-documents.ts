@@ -113,23 +113,17 @@ export class PageDocuments {
     const tested = used.filter((field) =>
       isVector(field) ? !vectors.includes(field) : fields !== 'all' && !fields.includes(field),
     )
-    const wire = {
+    const body = {
       ids,
       bytesMax,
       projection: {
         fields: fields === 'all' ? fields : [...fields, ...tested],
         vectors: [...vectors, ...tested.filter(isVector)],
       },
-      leader: loadBalance === 'leader',
+      atLeast: shown,
       ...(isLarge && {isPiece: true}),
     }
-    const {documents} = await this.scatter.read(
-      space,
-      partition,
-      'get',
-      (partitionId, atLeast) => ({partitionId, atLeast: Math.max(atLeast, shown), ...wire}),
-      {loadBalance, context},
-    )
+    const {documents} = await this.scatter.read(space, partition, 'get', body, {loadBalance, context})
     const types = new Map(
       Object.entries(space.space_properties).map(([field, {field_type: type}]) => [field, {type}] as const),
     )

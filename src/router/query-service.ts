@@ -163,14 +163,11 @@ export class QueryService {
     answerBytesMax: number = limits.result.max,
   ): Promise<readonly PsResponse<'query'>[]> {
     const loadBalance = readLoadBalance(request.loadBalance)
-    const leader = loadBalance === 'leader'
     const shareOf = new Map(shares.map((share) => [share.partition, share]))
     const read = (partition: PartitionId, bytesMax: number) => {
       const {offset = 0, limit = 0, shown = 0} = shareOf.get(partition) ?? {}
-      const ask = (partitionId: PartitionId, atLeast: number) => {
-        return {partitionId, filter, offset, limit, projection, leader, bytesMax, atLeast: Math.max(atLeast, shown)}
-      }
-      return this.parts.scatter.read(space, partition, 'query', ask, {loadBalance, context})
+      const body = {filter, offset, limit, projection, bytesMax, atLeast: shown}
+      return this.parts.scatter.read(space, partition, 'query', body, {loadBalance, context})
     }
     const size = new AnswerSize(answerBytesMax)
     const outcomes = await boundedOutcomes([...shareOf.keys()], size, read, ({documents}) => documents)

@@ -30,6 +30,7 @@ import type {LiveView} from '../meta/live-view.js'
 import {waitForView} from '../meta/view-wait.js'
 import {isLargeRead, type ReadSize} from '../rpc/call-cost.js'
 import type {Asked, Owned, PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from '../rpc/ps-api.js'
+import type {ReadMode} from '../rpc/ps-messages.js'
 import {isReplaced} from './layout-changes.js'
 import {type ItemOutcome, outcomeOf} from './outcome.js'
 import type {ReadWatermark} from './read-watermark.js'
@@ -68,8 +69,12 @@ const declined: readonly ErrorName[] = [
   'PARTITION_IS_INVALID',
 ]
 
-/** Makes a new request for a partition. For a read, `atLeast` says how much of the log the answer must include. */
-type Call<M extends PsMethod> = (partition: PartitionId, atLeast: number) => PsRequest<M>
+export type CallBody<M extends PsMethod> = Omit<PsRequest<M>, 'partitionId'>
+/** `atLeast` is raised to what earlier answers have shown. */
+export type ReadBody<M extends PsMethod> = Omit<CallBody<M>, 'leader'> & Pick<ReadMode, 'atLeast'>
+
+/** Makes a new request for each attempt. For a read, `shown` says how much of the log the answer must include. */
+type Call<M extends PsMethod> = (shown: number) => PsRequest<M>
 
 type Writable<T> = {-readonly [Key in keyof T]: T[Key]}
 
@@ -88,10 +93,13 @@ export class Scatter {
     space: Space,
     partition: PartitionId,
     method: M,
-    request: Call<M>,
+    body: ReadBody<M>,
     {loadBalance, context}: {readonly loadBalance: LoadBalance; readonly context: RequestContext},
   ): Promise<PsResponse<M>> {
-    if (loadBalance === 'leader') return this.#readFromLeader(space, partition, method, request, context)
+    const leader = loadBalance === 'leader'
+    const request = (shown: number) =>
+      ({partitionId: partition, leader, ...body, atLeast: Math.max(shown, body.atLeast ?? 0)}) as PsRequest<M>
+    if (leader) return this.#readFromLeader(space, partition, method, request, context)
     const find = () => this.parts.replicas.forRead(this.#partition(space, partition), loadBalance)
     let servers = find()
     if (servers.length === 0) servers = await this.#awaitServers(partition, find, context)
@@ -120,17 +128,19 @@ export class Scatter {
   ): Promise<PsResponse<M>> {
     const [space, partition] = call
     const hasOthers = (this.#partition(space, partition).replicas ?? []).length > 1
-    return this.write(...call, hasOthers).catch((thrown: unknown) => {
+    return this.#askLeader(...call, hasOthers).catch((thrown: unknown) => {
       if (!hasOthers || toCodedError(thrown).errorName !== 'CALL_RPCCLIENT_FAILED') throw thrown
-      return this.write(...call)
+      return this.#askLeader(...call)
     })
   }
 
-  /**
-   * Asks the leader. Writes use it, and reads that must see every earlier write. With `endsWithLease`, which only such reads
-   * use, the call fails as soon as the server's lease ends.
-   */
-  async write<M extends PsMethod>(
+  /** Asks the leader. */
+  write<M extends PsMethod>(space: Space, id: PartitionId, method: M, body: CallBody<M>, context: RequestContext) {
+    return this.#askLeader(space, id, method, () => ({partitionId: id, ...body}) as PsRequest<M>, context)
+  }
+
+  /** With `endsWithLease`, which only reads use, the call fails as soon as the server's lease ends. */
+  async #askLeader<M extends PsMethod>(
     space: Space,
     partition: PartitionId,
     method: M,
@@ -162,13 +172,14 @@ export class Scatter {
     space: Space,
     partition: PartitionId,
     method: M,
-    request: Call<M>,
+    body: CallBody<M>,
     context: RequestContext,
   ): Promise<readonly ItemOutcome<PsResponse<M>>[]> {
     const replicas = this.#partition(space, partition).replicas ?? []
     const ask = async (node: NodeId) => {
       const server = this.parts.view.servers.get(node)
       if (server === undefined) throw noServer(partition)
+      const request = () => ({partitionId: partition, ...body}) as PsRequest<M>
       return this.#ask(server, space, partition, method, request, context)
     }
     return Promise.all(replicas.map((node) => outcomeOf(partition, ask(node))))
@@ -243,7 +254,7 @@ export class Scatter {
   ): Promise<PsResponse<M>> {
     const {watermark, replicas, rpc, env} = this.parts
     const {notes = null} = context
-    const wire = request(partition, watermark?.of(partition) ?? 0)
+    const wire = request(watermark?.of(partition) ?? 0)
     const asked: Writable<Asked & Owned> = wire
     asked.owner = identityOf(space)
     asked.fieldsVersion = fieldsVersionOf(space)

@@ -111,18 +111,8 @@ export class ScrollService {
     bytesMax: number,
   ) {
     const {partition, from, to, shown} = position
-    const ask = (partitionId: PartitionId, atLeast: number) => ({
-      partitionId,
-      filter,
-      from,
-      to,
-      limit,
-      bytesMax,
-      projection,
-      leader: loadBalance === 'leader',
-      atLeast: Math.max(atLeast, shown),
-    })
-    return this.parts.scatter.read(space, partition as PartitionId, 'scroll', ask, {loadBalance, context})
+    const body = {filter, from, to, limit, bytesMax, projection, atLeast: shown}
+    return this.parts.scatter.read(space, partition as PartitionId, 'scroll', body, {loadBalance, context})
   }
 }
 

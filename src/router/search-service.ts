@@ -298,9 +298,7 @@ export class SearchService {
     const {vectors, weights, queries} = query
     const how = {loadBalance, context}
     const ask = (partition: PartitionId, bytesMax: number) => {
-      const call = (partitionId: PartitionId, atLeast: number) => ({
-        partitionId,
-        atLeast,
+      const body = {
         bytesMax,
         topK,
         // The offset is applied after the merge. Here, it would skip the best hits of every partition.
@@ -309,14 +307,13 @@ export class SearchService {
         exact: request.bruteForce,
         params,
         projection,
-        leader: loadBalance === 'leader',
         vectors,
         weights,
         queries,
         isPiece: isLarge,
         explain: explanation !== null,
-      })
-      return this.parts.scatter.read(space, partition, 'search', call, how)
+      }
+      return this.parts.scatter.read(space, partition, 'search', body, how)
     }
     const timed = explanation?.timing(ask) ?? ask
     return boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)

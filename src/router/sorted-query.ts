@@ -48,11 +48,8 @@ export async function sortedPage(
   const read = (partition: PartitionId, bytesMax: number) => {
     const after = stringifyJson(last && {...last, isIncluded: partition > last.partition})
     // One more tells whether a page follows.
-    const query = {filter, keys, after, limit: to + 1, projection, bytesMax, leader: loadBalance === 'leader'}
-    return scatter.read(space, partition, 'sorted', (partitionId, atLeast) => ({partitionId, atLeast, ...query}), {
-      loadBalance,
-      context,
-    })
+    const query = {filter, keys, after, limit: to + 1, projection, bytesMax}
+    return scatter.read(space, partition, 'sorted', query, {loadBalance, context})
   }
   const outcomes = await boundedOutcomes(
     partitions,

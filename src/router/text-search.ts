@@ -49,11 +49,9 @@ export async function searchTexts(
 ): Promise<FoundHits> {
   if (topK > textHitsMax) throw paramError(`a search with texts reaches ${textHitsMax} documents, offset included`)
   const loadBalance = readLoadBalance(search.loadBalance)
-  const query = {field, text, leader: loadBalance === 'leader', isPiece: search.isLarge === true}
-  const read = (partition: PartitionId, call: TextCall, within: RequestContext) => {
-    const request = (partitionId: PartitionId, atLeast: number) => ({partitionId, atLeast, ...query, ...call})
-    return scatter.read(space, partition, 'searchText', request, {loadBalance, context: within})
-  }
+  const query = {field, text, isPiece: search.isLarge === true}
+  const read = (partition: PartitionId, call: TextCall, within: RequestContext) =>
+    scatter.read(space, partition, 'searchText', {...query, ...call}, {loadBalance, context: within})
   const inHalfTime = withHalfTime(context)
   const askStatistics = (partition: PartitionId) => read(partition, statisticsCall, inHalfTime)
   const known = statisticsByPartition(partitions.length > 1 ? await outcomesOf(partitions, askStatistics) : [])

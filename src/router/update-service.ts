@@ -34,8 +34,8 @@ export class UpdateService {
       return rounds.run(partitions, spaces.unfinished(request, space), (partition) => {
         let range: {from: number; to: number | null} = {from: 0, to: null}
         return async () => {
-          const ask = (partitionId: PartitionId) => ({partitionId, ...update, ...range})
-          const {updated, next, to} = await scatter.write(space, partition, 'updateByFilter', ask, context)
+          const body = {...update, ...range}
+          const {updated, next, to} = await scatter.write(space, partition, 'updateByFilter', body, context)
           range = {from: next ?? to, to}
           return {count: updated, more: next !== null}
         }

@@ -111,10 +111,9 @@ export class UpsertService {
     const keeps = context.account?.filter ? Object.keys(context.account.filter) : null
     const groups = refusing('unprocessable', () => routingOf(space).group(batch.documents, override))
     const outcomes = await outcomesOf([...groups.keys()], (partition) => {
-      const encoded = encodeDocuments(groups.get(partition)?.documents ?? [])
-      const ask = (partitionId: PartitionId) => ({partitionId, documents: encoded})
-      if (keeps === null) return scatter.write(space, partition, 'upsert', ask, context)
-      return scatter.write(space, partition, 'upsertKeeping', (id) => ({keeps, ...ask(id)}), context)
+      const documents = encodeDocuments(groups.get(partition)?.documents ?? [])
+      if (keeps === null) return scatter.write(space, partition, 'upsert', {documents}, context)
+      return scatter.write(space, partition, 'upsertKeeping', {keeps, documents}, context)
     })
     const again: PartitionGroup = {documents: [], positions: []}
     let refusal: CodedError | null = null

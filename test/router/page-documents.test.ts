@@ -3,7 +3,7 @@ import type {StoredDocument} from '../../src/entity/document.js'
 import type {PartitionId} from '../../src/entity/ids.js'
 import {limits} from '../../src/entity/limits.js'
 import {PageDocuments} from '../../src/router/page-documents.js'
-import type {Scatter} from '../../src/router/scatter.js'
+import type {ReadBody, Scatter} from '../../src/router/scatter.js'
 import {makeSpace} from './spaces.js'
 
 test('documents that were deleted or changed during the search are left out if the filter excludes them', async () => {
@@ -17,9 +17,8 @@ test('documents that were deleted or changed during the search are left out if t
     ['by text', stored('by text', {n: 7, s: 'c'})],
   ])
   const asked: unknown[] = []
-  const read = async (_space: unknown, partition: PartitionId, _method: string, make: CallableFunction) => {
-    const request = make(partition, 3)
-    asked.push(request)
+  const read = async (_space: unknown, partitionId: PartitionId, _method: string, request: ReadBody<'get'>) => {
+    asked.push({partitionId, ...request})
     return {documents: request.ids.flatMap((id: string) => current.get(id) ?? []), shown: 9}
   }
   const page = new PageDocuments({read} as unknown as Scatter, {
@@ -53,7 +52,6 @@ test('documents that were deleted or changed during the search are left out if t
       atLeast: 7,
       ids: ['same', 'changed', 'deleted', 'by text'],
       projection: {fields: ['s', 'n'], vectors: []},
-      leader: false,
     },
   ])
 })

@@ -1,7 +1,7 @@
 /** Calls to partitions whose servers are dead, slow, outdated or late, with real rpc servers and a real etcd. */
 import {setMaxListeners} from 'node:events'
 import {afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished} from 'vitest'
-import {type NodeId, nodeId, type PartitionId} from '../../src/entity/ids.js'
+import {type NodeId, nodeId} from '../../src/entity/ids.js'
 import {ReplicaState} from '../../src/entity/partition.js'
 import type {RequestContext} from '../../src/entity/request.js'
 import type {Server} from '../../src/entity/server.js'
@@ -167,24 +167,14 @@ function context(timeoutMs = 5_000, signal = new AbortController().signal): Requ
 
 /** Returns the id of the node that answered. */
 async function write(scatter: Scatter, within = context()): Promise<number> {
-  const ask = () => ({partitionId: pid(1), documents: new Uint8Array()})
-  const {results} = await scatter.write(bench.space, pid(1), 'upsert', ask, within)
+  const {results} = await scatter.write(bench.space, pid(1), 'upsert', {documents: new Uint8Array()}, within)
   return Number(results[0]?.id)
 }
 
-async function read(scatter: Scatter, loadBalance: LoadBalance, within = context()): Promise<number> {
-  const projection = {fields: [], vectors: []}
-  const ask = (partitionId: PartitionId, atLeast: number) => ({
-    partitionId,
-    filter: null,
-    offset: 0,
-    limit: 1,
-    projection,
-    leader: false,
-    atLeast,
-  })
+async function read(scatter: Scatter, loadBalance: LoadBalance, within = context(), atLeast = 0): Promise<number> {
+  const body = {filter: null, offset: 0, limit: 1, projection: {fields: [], vectors: []}, atLeast}
   // The test server answers a query as it answers an upsert.
-  const answer: unknown = await scatter.read(bench.space, pid(1), 'query', ask, {loadBalance, context: within})
+  const answer: unknown = await scatter.read(bench.space, pid(1), 'query', body, {loadBalance, context: within})
   return Number((answer as {results: {id: string}[]}).results[0]?.id)
 }
 
@@ -202,8 +192,8 @@ describe('a write', () => {
     const node = await bench.node(one)
     await bench.partition([one], one)
     const filter = {operator: 'NONE', conditions: [{field: 'n', operator: '=', value: 1}]} as const
-    const ask = () => ({partitionId: pid(1), filter, limit: 1})
-    const error = await failure(bench.scatter().write(bench.space, pid(1), 'deleteByFilter', ask, context()))
+    const body = {filter, limit: 1}
+    const error = await failure(bench.scatter().write(bench.space, pid(1), 'deleteByFilter', body, context()))
     expect([error.detail, node.calls]).toEqual(['node 1 runs an earlier version, which does not know this filter', 0])
   })
 
@@ -414,6 +404,8 @@ describe('a read', () => {
     await read(consistent, 'not_leader')
     expect(await read(consistent, 'not_leader')).toBe(2)
     expect(other.atLeast).toBe(9)
+    await read(consistent, 'not_leader', context(), 12)
+    expect(other.atLeast).toBe(12)
     await read(bench.scatter(), 'not_leader')
     expect(other.atLeast).toBe(0)
   })

@@ -3,11 +3,10 @@ import {describe, expect, test} from 'vitest'
 import type {PartitionId} from '../../src/entity/ids.js'
 import type {RequestContext} from '../../src/entity/request.js'
 import {CodedError, paramError} from '../../src/errors/coded-error.js'
-import type {Scatter} from '../../src/router/scatter.js'
+import type {ReadBody, Scatter} from '../../src/router/scatter.js'
 import {SearchExplanation} from '../../src/router/search-explanation.js'
 import {searchTexts} from '../../src/router/text-search.js'
 import {AnswerSize} from '../../src/rpc/answer-size.js'
-import type {PsRequest} from '../../src/rpc/ps-api.js'
 import {onlyIds} from '../../src/rpc/ps-messages.js'
 import {find, type Row, randomRows, randomText, tailOf} from '../engine/text/text-parts.js'
 import {SeededRandom, testSeed} from '../harness/random.js'
@@ -28,10 +27,10 @@ async function search(partitions: readonly (readonly Row[])[], topK: number, ser
     _space: unknown,
     partition: PartitionId,
     _method: string,
-    make: (partition: PartitionId, atLeast: number) => PsRequest<'searchText'>,
+    request: ReadBody<'searchText'>,
     {context}: {context: RequestContext},
   ) => {
-    const [request, rows = [], server = 'current'] = [make(partition, 0), partitions[partition], servers[partition]]
+    const [rows = [], server = 'current'] = [partitions[partition], servers[partition]]
     calls.push(partition)
     if (context.remainingMs() === 0) throw new CodedError('TIMEOUT', 'no time is left')
     if (server === 'silent' || (server === 'silent at first' && request.onlyStatistics)) {
