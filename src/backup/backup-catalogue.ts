@@ -11,6 +11,7 @@ import {
   type BackupName,
   blocksOf,
   clustersPrefix,
+  completionKey,
   databasesOf,
   nameIn,
   recordKey,
@@ -26,8 +27,8 @@ import {indexedVersions, listedVersions} from './version-index.js'
 const format = 2
 
 /**
- * Completes a backup: looks for every block that it needs, writes its record, and reads that back. Errors: those of the
- * storage; DATA_CORRUPT if the storage has lost something.
+ * Completes a backup: looks for every block that it needs, writes its record, reads that back, and marks the
+ * version as completed. Errors: those of the storage; DATA_CORRUPT if the storage has lost something.
  */
 export async function writeBackup(
   store: ObjectStore,
@@ -38,7 +39,7 @@ export async function writeBackup(
   await assertStored(blocksIn(store, name), await blockSizesOf(store, name, backup.partitions), signal)
   signal.throwIfAborted()
   await writeSealedRecord(store, recordKey(name), 'backup', backup)
-  if ((await readBackup(store, name)) !== null) return
+  if ((await readBackup(store, name)) !== null) return store.write(completionKey(name), new Uint8Array())
   throw new CodedError('DATA_CORRUPT', `${recordKey(name)} in ${store.place} is missing, although it was stored`)
 }
 
@@ -66,16 +67,18 @@ export async function readSealedRecord<T>(store: ObjectStore, key: string, field
   throw changedObject(store, key)
 }
 
-/** As `readBackup`, for a version that was listed: it only counts as not completed if no record is listed either. */
+/** As `readBackup`, for a version that was listed: it only counts as not completed if neither a record nor its mark is listed. */
 export async function readListedBackup(store: ObjectStore, name: BackupName): Promise<SpaceBackup | null> {
   const backup = await readBackup(store, name)
   if (backup !== null) return backup
   const prefix = versionPrefix(name)
-  if (!(await store.names(prefix)).some((found) => `${prefix}${found}` === recordKey(name))) return null
+  const keys = (await store.names(prefix)).map((found) => `${prefix}${found}`)
+  if (!keys.includes(recordKey(name)) && !keys.includes(completionKey(name))) return null
   // The backup may have been completed just now.
   const again = await readBackup(store, name)
   if (again !== null) return again
-  throw new CodedError('DATA_CORRUPT', `${recordKey(name)} in ${store.place} is listed, but cannot be read`)
+  const fault = keys.includes(recordKey(name)) ? 'is listed, but cannot be read' : 'is missing, although it was stored'
+  throw new CodedError('DATA_CORRUPT', `${recordKey(name)} in ${store.place} ${fault}`)
 }
 
 /**

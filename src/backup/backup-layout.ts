@@ -2,7 +2,8 @@
  * The objects of a cluster's backups. Names are encoded only where they could not be a part of a path.
  *
  *     <cluster>/backup/<db>/<space>/<version>/<space>.schema   the space, in Vearch's place, for people; written first
- *     <cluster>/backup/<db>/<space>/<version>/backup.json      the record of the backup; written last
+ *     <cluster>/backup/<db>/<space>/<version>/backup.json      the record of the backup, which completes it
+ *     <cluster>/backup/<db>/<space>/<version>/completed        empty; written after the record, so that its loss is noticed
  *     <cluster>/backup/<db>/<space>/blocks/<SHA-256>           pieces of files, which the backups of the space share
  *     <cluster>/backup/<db>/<space>/_versions                  the index of its versions, which a listing is checked against
  *     <cluster>/backup/<db>/<space>/_log/index                 how far the log is shipped (`log/log-index.ts`)
@@ -19,7 +20,6 @@ export interface BackupName extends BackedUpSpace {
   readonly version: string
 }
 
-const recordName = 'backup.json'
 const blocksName = 'blocks'
 
 export const clustersPrefix = ''
@@ -34,7 +34,8 @@ export const trackPrefix = (space: BackedUpSpace, run: number, partition: number
   `${logOf(space)}${run}/${partition}/`
 export const versionPrefix = (name: BackupName): string => `${versionsOf(name)}${encoded(name.version)}/`
 export const schemaKey = (name: BackupName): string => `${versionPrefix(name)}${encoded(name.space)}.schema`
-export const recordKey = (name: BackupName): string => `${versionPrefix(name)}${recordName}`
+export const recordKey = (name: BackupName): string => `${versionPrefix(name)}backup.json`
+export const completionKey = (name: BackupName): string => `${versionPrefix(name)}completed`
 
 /** A version is a time or a client's own id, and never the name of the blocks or of the index. */
 export function isVersion(name: string): boolean {

@@ -5,11 +5,20 @@
  * versions come from two listings, from the index and from the masters' own record; each one's record is asked for by
  * its key; and if any two of these disagree, nothing is removed. All of this is read before the first removal.
  *
- * The record goes first and the other objects of the version last, so the same request completes one that was interrupted.
+ * The record goes first, after its mark, and the other objects of the version last, so the same request completes one that was interrupted.
  */
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {blockSizesOf, damageOnly, readListedBackup} from './backup-catalogue.js'
-import {type BackupName, blocksOf, indexKey, isVersion, recordKey, versionPrefix, versionsOf} from './backup-layout.js'
+import {
+  type BackupName,
+  blocksOf,
+  completionKey,
+  indexKey,
+  isVersion,
+  recordKey,
+  versionPrefix,
+  versionsOf,
+} from './backup-layout.js'
 import type {ObjectStore} from './object-calls.js'
 import {indexedVersions, listedVersions, writeIndex} from './version-index.js'
 
@@ -50,11 +59,12 @@ export async function removeBackup(store: ObjectStore, name: BackupName, lock: R
     if (unreadable !== null && hasRecord && !(await isDamaged(store, name))) throw unreadable
     const prefix = blocksOf(name)
     const unused = (await store.names(prefix)).filter((block) => blockName.test(block) && !used.has(block))
-    const rest = own.filter((key) => key !== record)
+    const marks = own.filter((key) => key === completionKey(name))
+    const rest = own.filter((key) => key !== record && !marks.includes(key))
 
     await lock.assertHeld()
     state = `backup ${name.version} may be deleted, but none of its files is; send the request again`
-    await store.remove(record)
+    for (const key of [...marks, record]) await store.remove(key)
     if ((await store.read(record)) !== null) throw contradiction(store, `still has ${record} after it has deleted it`)
     state = `backup ${name.version} is deleted, but not all of its files are; send the request again`
     if (unreadable !== null) {
@@ -69,7 +79,7 @@ export async function removeBackup(store: ObjectStore, name: BackupName, lock: R
     state = `backup ${name.version} is deleted`
     await lock.assertHeld()
     await writeIndex(store, name, versions)
-    return Number(hasRecord) + unused.length + rest.length
+    return Number(hasRecord) + marks.length + unused.length + rest.length
   } catch (thrown) {
     const {errorName, detail, retryable} = toCodedError(thrown)
     const outcome = state === untouched ? 'rejected' : 'unknown'

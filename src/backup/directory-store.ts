@@ -84,7 +84,7 @@ export class DirectoryStore implements ObjectStore {
     } catch (thrown) {
       if (thrown instanceof CodedError) throw thrown
       const {code = '', message} = thrown as NodeJS.ErrnoException
-      if (['EACCES', 'EPERM', 'EROFS', 'ENOTDIR'].includes(code))
+      if (['EACCES', 'EPERM', 'EROFS', 'ENOTDIR', 'EISDIR', 'EEXIST', 'ELOOP'].includes(code))
         throw paramError(`the directory ${this.place} cannot be used for backups: ${message}`, {cause: thrown})
       throw new CodedError('SERVICE_UNAVAILABLE', `${this.place}: ${message}`, {retryable: true, cause: thrown})
     }

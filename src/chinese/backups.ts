@@ -18,6 +18,8 @@ export const backupsChinese = {
   'to see what is there: vearchctl backup list --from …': '查看已有的备份：vearchctl backup list --from …',
   'the {} of {}/{} has failed: {}': '{1}/{2} 的 {0} 失败：{3}',
   'start more servers, or restore fewer replicas: --replicas 1': '请启动更多服务器，或恢复较少的副本：--replicas 1',
+  'vearchctl backup verify --from … tells which versions are whole; name one with --backup-version':
+    'vearchctl backup verify --from … 会指出哪些版本是完整的；请用 --backup-version 指定一个',
   'this command has stopped, but the {} of {}/{} goes on in the cluster':
     '本命令已停止，但 {1}/{2} 的 {0} 仍在集群中继续',
   'spaces that come after it were not begun; see vearchctl tasks list, or end it with vearchctl tasks cancel {}':

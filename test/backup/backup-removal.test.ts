@@ -107,7 +107,7 @@ describe.each([
     await store.write(foreign, bytes('x'))
     await backUp('1')
     await backUp('2')
-    expect([await remove('1'), await remove('1'), await isWhole('2')]).toEqual([4, 0, true])
+    expect([await remove('1'), await remove('1'), await isWhole('2')]).toEqual([5, 0, true])
     await remove('2')
     expect(await everything()).toEqual([foreign])
   })
@@ -118,6 +118,7 @@ describe.each([
       'another backup has a later format',
       () => store.write(recordKey(named('2')), bytes(`{"format":9,"sha256":"${'0'.repeat(64)}","backup":{}}`)),
     ],
+    ['the record of another backup is gone', () => store.remove(recordKey(named('2')))],
     ['the list of files of another backup is gone', (state: string) => store.remove(state)],
     ['the index is cut off', () => store.write(indexKey(space), bytes('1\n'))],
   ])('nothing is deleted if %s', async (_, damage) => {
@@ -128,12 +129,23 @@ describe.each([
     expect(await everything()).toEqual(before)
   })
 
+  test('a backup that has lost its record is damaged, unlike one that was not completed, and can be deleted', async () => {
+    await backUp('1')
+    await begin('2')
+    expect(await newestBackup(store, space)).toMatchObject({version_id: '1'})
+    await backUp('3')
+    await store.remove(recordKey(named('3')))
+    await expect(newestBackup(store, space)).rejects.toThrow(/3\/backup.json in .* is missing, although it was stored/)
+    await remove('3')
+    expect([await newestBackup(store, space), await isWhole('1')]).toMatchObject([{version_id: '1'}, true])
+  })
+
   test('two damaged backups can be deleted one after the other', async () => {
     for (const version of ['1', '2', '3']) await backUp(version)
     for (const version of ['1', '2']) await store.write(recordKey(named(version)), bytes(''))
     await expect(remove('1')).rejects.toThrow('backup 1 is deleted, and its files will go with the other')
     await remove('2')
-    expect([await isWhole('3'), (await everything()).length]).toEqual([true, 6])
+    expect([await isWhole('3'), (await everything()).length]).toEqual([true, 7])
   })
 
   test('a deletion that loses its lock stops, says so, and can be completed', async () => {

@@ -4,7 +4,7 @@
  * A restore creates a space whose replicas begin with the files of the backup. The space is published when all of them
  * have their documents; until then it is a creation like any other, which is undone if it fails or its master dies.
  */
-import {backupNames, newestBackup, readBackup, readListedBackup} from '../../backup/backup-catalogue.js'
+import {backupNames, damageOnly, newestBackup, readBackup, readListedBackup} from '../../backup/backup-catalogue.js'
 import {type BackedUpSpace, recordKey, trackPrefix} from '../../backup/backup-layout.js'
 import type {LogRun} from '../../backup/log/log-index.js'
 import {restorePoint} from '../../backup/log/restore-point.js'
@@ -12,7 +12,7 @@ import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
 import type {BackupStorage, SpaceBackup} from '../../entity/backup.js'
 import {nameFault} from '../../entity/names.js'
-import type {Space} from '../../entity/space.js'
+import {isBeingCreated, type Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
 import type {Env} from '../../env/env.js'
 import {CodedError, paramError, refused, tolerating} from '../../errors/coded-error.js'
@@ -43,6 +43,8 @@ interface Origin {
   readonly run: LogRun | null
 }
 
+const unfinished = 'is still being restored or created; if its master has died, it is removed in about a minute'
+
 export class Restores {
   constructor(
     private readonly dependencies: Dependencies,
@@ -60,8 +62,9 @@ export class Restores {
     const fault = nameFault('space', spaceName)
     if (fault !== null) throw paramError(fault)
     const {value: db} = await findDb(this.dependencies, dbName, call)
-    if ((await spaceOrNull(this.dependencies, db, spaceName, call)) !== null)
-      throw new CodedError('SPACE_EXIST', `db:[${db.name}] space:[${spaceName}] already exists`)
+    const present = await spaceOrNull(this.dependencies, db, spaceName, call)
+    const state = present !== null && isBeingCreated(present.value) ? unfinished : 'already exists'
+    if (present !== null) throw new CodedError('SPACE_EXIST', `db:[${db.name}] space:[${spaceName}] ${state}`)
     const {tasks, creation, cluster} = this.parts
     const store = openObjectStore(request.storage, this.env)
     const source = {cluster, db: db.name, space: spaceName, ...request.source}
@@ -155,8 +158,10 @@ export class Restores {
 
 /** Errors: PARAM_ERROR, which lists the versions that exist; DATA_CORRUPT. */
 async function foundBackup(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined) {
-  const found =
-    wanted === undefined ? await newestBackup(store, source) : await readBackup(store, {...source, version: wanted})
+  const newest = () => newestBackup(store, source).catch(damageOnly)
+  const found = wanted === undefined ? await newest() : await readBackup(store, {...source, version: wanted})
+  if (found instanceof CodedError)
+    throw new CodedError('DATA_CORRUPT', `${found.detail}; name another version: vearchctl backup list shows them`)
   if (found !== null) return found
   const complete: string[] = []
   for (const name of wanted === undefined ? [] : await backupNames(store, source)) {

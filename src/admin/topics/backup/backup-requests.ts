@@ -149,13 +149,18 @@ export async function carryOutTask(
       return session.withoutDefaultTimeout(() => confirmedTask(session, {row, store: storage.store, name}, onProgress))
     }
     if (!isInterrupted || retries === retriesMax) {
-      const lacksServers = task === 'restore' && error.startsWith('master_ps_not_enough_select')
-      throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, {
-        ...(lacksServers ? {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`} : {}),
-      })
+      const options = task === 'restore' ? restoreRemedy(error) : {}
+      throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, options)
     }
     body = {...body, version_id: version}
   }
+}
+
+function restoreRemedy(error: string) {
+  if (error.startsWith('master_ps_not_enough_select'))
+    return {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`}
+  const hint = sentence`vearchctl backup verify --from … tells which versions are whole; name one with --backup-version`
+  return error.includes('data_corrupt') ? {hint} : {}
 }
 
 /** Retries while another master removes the incomplete space of an interrupted restore. */
