@@ -43,6 +43,17 @@ export async function swapPrivately(path: string, content: string | Uint8Array):
   }
 }
 
+/** Writes a file that is complete or absent, also after a crash or on a full disk. */
+export async function createPrivately(path: string, content: string | Uint8Array): Promise<void> {
+  const unfinished = `${path}.partial`
+  try {
+    await writePrivately(unfinished, content)
+    await rename(unfinished, path)
+  } finally {
+    await rm(unfinished, {force: true})
+  }
+}
+
 /**
  * Overwrites the file and fsyncs its content. This happens in place, so that links, mounts, the owner and the mode stay, and is not
  * atomic. The file grows before anything is overwritten, so a full disk leaves the former content.

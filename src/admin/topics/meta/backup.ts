@@ -6,7 +6,7 @@
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import type {Env} from '../../../env/env.js'
-import {writePrivately} from '../../../env/files/private-file.js'
+import {createPrivately} from '../../../env/files/private-file.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {backupLines} from '../../../meta/offline/meta-backup.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
@@ -55,9 +55,7 @@ export async function backUp(
   const kept = passphrase === null ? content : await encrypted(content, passphrase, random)
   const path = file ?? `${encodeURIComponent(cluster)}-${revision}.${ending}${passphrase === null ? '' : '.sealed'}`
   await requireNewFile(disk, path)
-  const unfinished = `${path}.partial`
-  await writePrivately(unfinished, kept)
-  await disk.rename(unfinished, path)
+  await createPrivately(path, kept)
   const sha256 = createHash('sha256').update(kept).digest('hex')
   return {rows: [{file: path, cluster, revision, keys, bytes: kept.length, sha256}], source, warnings: []}
 }

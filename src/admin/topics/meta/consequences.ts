@@ -6,11 +6,11 @@ import {ContentReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {type AutomaticAction, type Loss, nextAutomaticActions} from '../../plan/blast-radius.js'
 import type {Listing} from '../../session/listing.js'
-import type {Metadata} from '../../session/records/metadata.js'
 import {asWritten, metadataOf} from '../../session/records/metadata-reader.js'
 import type {Session} from '../../session/session.js'
-import {clusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, clusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
+import {isForgotten} from '../../snapshot/older-metadata.js'
 import type {PreparedChange} from './record-change.js'
 
 /** `docs` and `bytes` are also null if nothing is lost. */
@@ -54,20 +54,33 @@ export async function simulateRestore(session: Session, {changes}: PreparedChang
   const exit = fresh.some(({isLastCopy}) => isLastCopy) ? 'critical' : fresh.length > 0 ? 'degraded' : 'ok'
   const silent = [...now.metadata.startedServers.keys()].filter((node) => now.nodes.get(node)?.answered !== true)
   const unknown = silent.map((node) => `node ${node} does not respond, so what it would lose is not known`)
-  const warnings = [...unknown, ...reverted(now.metadata, then.metadata)]
-  return {rows, source: sourceOf(live), warnings, exit: exit === 'ok' && silent.length > 0 ? 'partial' : exit}
+  const warnings = [...unknown, ...reverted(now, then)]
+  return {
+    rows,
+    source: sourceOf(live),
+    warnings,
+    exit: exit === 'ok' && warnings.length > 0 ? 'partial' : exit,
+  }
 }
 
-/** The spaces and moves that the restoration takes back. The records show them even while the servers are stopped. */
-export function* reverted(now: Metadata, then: Metadata): Iterable<string> {
-  for (const [id, {value}] of now.spaces) {
-    if (then.spaces.has(id)) continue
+/**
+ * The spaces and moves that the restoration takes back, which the records show even while the servers are stopped. If the records
+ * are lost, only running servers show what is newer than the file.
+ */
+export function* reverted(now: ClusterSnapshot, then: ClusterSnapshot): Iterable<string> {
+  for (const [id, {value}] of now.metadata.spaces) {
+    if (then.metadata.spaces.has(id)) continue
     yield `the file lacks the space ${value.name}, so after the restore no request reaches its documents`
   }
-  for (const [id, {value}] of now.partitions) {
-    const [is, was] = [value.replicas ?? [], then.partitions.get(id)?.value.replicas]
+  for (const [id, {value}] of now.metadata.partitions) {
+    const [is, was] = [value.replicas ?? [], then.metadata.partitions.get(id)?.value.replicas]
     if (was === undefined || is.every((node) => was.includes(node))) continue
     yield `partition ${id} is on nodes ${is.join(', ')}, but the file has it on ${was.join(', ')}`
+  }
+  for (const [id, observed] of now.partitions) {
+    const isStored = [...observed.replicas.values()].some((replica) => replica.unopened ?? replica.info)
+    if (isStored && isForgotten(observed) && isForgotten(then.partitions.get(id)))
+      yield `a server has partition ${id}, but the file lacks it, so no request will reach its documents`
   }
 }
 

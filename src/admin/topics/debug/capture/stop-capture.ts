@@ -4,7 +4,7 @@ import {Buffer} from 'node:buffer'
 import {text as wholeText} from 'node:stream/consumers'
 import {sentence} from '../../../../entity/sentence.js'
 import type {Disk} from '../../../../env/disk.js'
-import {writePrivately} from '../../../../env/files/private-file.js'
+import {createPrivately} from '../../../../env/files/private-file.js'
 import {askToStop, type DirectoryLock, holderOf} from '../../../../env/process/directory-lock.js'
 import {CodedError, refused} from '../../../../errors/coded-error.js'
 import {Keys} from '../../../../meta/keys.js'
@@ -93,8 +93,6 @@ async function bundleCapture(disk: Disk, capture: Capture, ended: CaptureEnd): P
   const text = await wholeText(backupLines(reading, sample.at, {bundle: bundledIn(last), capture: captured}))
   const hint = sentence`move it away, then run vearchctl debug capture stop ${id}`
   if (await disk.exists(file)) throw refused(sentence`file ${file} already exists`, hint)
-  const unfinished = `${file}.partial`
-  await writePrivately(unfinished, text)
-  await disk.rename(unfinished, file)
+  await createPrivately(file, text)
   await recordEnd(disk, capture, {ended, ...countsOf(samples), bytes: Buffer.byteLength(text)})
 }
