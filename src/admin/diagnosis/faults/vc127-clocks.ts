@@ -1,7 +1,7 @@
 import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import type {StoredRecord} from '../../session/records/metadata.js'
-import {clockSkews, skewMaxMs} from '../../snapshot/states/conditions.js'
+import {masterUrlOf} from '../../snapshot/answer.js'
 import {masterNamed} from '../../snapshot/states/registered-master.js'
 import {
   degradation,
@@ -23,6 +23,8 @@ const say = texts({
 })
 
 const nanosPerMilli = 1_000_000n
+/** A larger difference cannot be explained by the time that the answer took. */
+const skewMaxMs = 10_000
 
 export const vc127 = doctorCheck({
   code: 'VC127',
@@ -33,15 +35,20 @@ export const vc127 = doctorCheck({
     'Vearch orders registrations and recoveries by system time. If clocks differ, an older change can win. Run NTP on all machines, including this one.',
   needs: ['metadata', 'masters', 'nodes'],
   isInHealth: true,
-  *check(snapshot) {
-    const {metadata, takenAtMs} = snapshot
-    for (const {subject, aheadMs, source} of clockSkews(snapshot)) {
+  *check({metadata, masters, nodes, takenAtMs}) {
+    const asked = [
+      ...masters.map((answer) => [{kind: 'master', name: masterUrlOf(answer)}, answer] as const),
+      ...[...nodes].map(([node, answer]) => [ofNode(node), answer] as const),
+    ]
+    for (const [subject, answer] of asked) {
+      const aheadMs = answer.answered ? (answer.value.aheadMs ?? 0) : 0
+      if (Math.abs(aheadMs) <= skewMaxMs) continue
       const name = subject.kind === 'master' ? masterNamed(subject.name, metadata).master : subject.name
       yield {
         subject,
         health: degradation(say('health.clock', {kind: subject.kind, name, seconds: seconds(Math.abs(aheadMs))})),
         message: say('VC127', {seconds: seconds(aheadMs)}),
-        evidence: [evidence(source, {aheadMs})],
+        evidence: [evidence(answer.source, {aheadMs})],
         next: subject.kind === 'master' ? 'vearchctl master members list' : `vearchctl node show ${subject.name}`,
       }
     }

@@ -4,7 +4,7 @@
  */
 
 import type {NodeId} from '../../../entity/ids.js'
-import {type Answer, isNotResponding, masterUrlOf, type NoAnswer, routerAddressOf, type Source} from '../answer.js'
+import {type Answer, isNotResponding, type NoAnswer, routerAddressOf, type Source} from '../answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../cluster-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../observed-partition.js'
 import {isServing, nodesReporting, running, unconfirmedBy} from '../replica-facts.js'
@@ -175,25 +175,4 @@ export function refusingServers({partitions}: Pick<ClusterSnapshot, 'partitions'
 export function blockingWrites(observed: ObservedPartition): NodeId[] {
   const isServed = running(observed).some(({info}) => !info.error)
   return [...unconfirmedBy(observed), ...(isServed ? [] : nodesReporting(observed, 'partition_resource_exhausted'))]
-}
-
-export interface ClockSkew {
-  readonly subject: {readonly kind: 'master' | 'node'; readonly name: string}
-  /** Positive if the clock is ahead of this machine's. */
-  readonly aheadMs: number
-  readonly source: Source
-}
-
-/** A larger difference cannot be explained by the time that the answer took. */
-export const skewMaxMs = 10_000
-
-export function clockSkews({masters, nodes}: Pick<ClusterSnapshot, 'masters' | 'nodes'>): ClockSkew[] {
-  const asked = [
-    ...masters.map((answer) => [{kind: 'master', name: masterUrlOf(answer)}, answer] as const),
-    ...[...nodes].map(([node, answer]) => [{kind: 'node', name: String(node)}, answer] as const),
-  ]
-  return asked.flatMap(([subject, answer]) => {
-    const aheadMs = answer.answered ? (answer.value.aheadMs ?? 0) : 0
-    return Math.abs(aheadMs) > skewMaxMs ? [{subject, aheadMs, source: answer.source}] : []
-  })
 }
