@@ -74,8 +74,8 @@ export const serversChinese = {
     '请放回它的数据目录。如果目录已丢失，请运行 vearchctl master members remove {0} 后再次启动；如果其他 master 不足多数，请参见 vearchctl master etcd recover --help',
   'Correct global.name, or set global.data to another directory.':
     '请更正 global.name，或把 global.data 设为其他目录。',
-  'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID brings back those that had no other replica, and vearchctl node replace {} --to NEW the others':
-    '没有此日志就无法得知它先前的投票，因此不能作为节点 {0} 运行。请把原来的 raft 目录移回原处。如果它已丢失，请先复制并保留数据目录，再把 server_meta.txt 和 raft/ 的残余内容移走，然后重新启动：服务器会取得新编号，并把它的副本移入隔离区。没有其他副本的分区用 vearchctl partitions restore ID 取回，其余的用 vearchctl node replace {1} --to NEW',
+  'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID --force=down brings back those without a majority elsewhere, and vearchctl node replace {} --to NEW the others':
+    '没有此日志就无法得知它先前的投票，因此不能作为节点 {0} 运行。请把原来的 raft 目录移回原处。如果它已丢失，请先复制并保留数据目录，再把 server_meta.txt 和 raft/ 的残余内容移走，然后重新启动：服务器会取得新编号，并把它的副本移入隔离区。在别处没有多数副本的分区用 vearchctl partitions restore ID --force=down 取回，其余的用 vearchctl node replace {1} --to NEW',
   '{} contains no partitions. Keep it anyway, and start with another, empty directory (--data-dir).':
     '{0} 中没有分区。仍请保留它，并用另一个空目录启动（--data-dir）。',
   'Do not delete, empty or reuse {}, which contains {}. Keep it as it is, and make a backup copy.':
@@ -108,6 +108,7 @@ export const serversChinese = {
   'no router was started at {}': '没有在 {0} 启动过 router',
   'the router at {} is registered': '{0} 的 router 已注册',
   'stop it, or wait until its lease has ended': '请停止它，或等待其租约到期',
+  'partition {} has too few intact replicas to elect a leader': '分区 {0} 完好的副本太少，无法选出主副本',
   'the log of partition {} has lost nothing': '分区 {0} 的日志没有丢失任何内容',
   '{} took more than {} ms': '{0} 超过了 {1} 毫秒',
   'there is no embedded metadata in {}': '{0} 中没有内嵌元数据',

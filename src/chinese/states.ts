@@ -200,8 +200,8 @@ export const statesChinese = {
   'it runs at its address, but its lease expired: it does not reach etcd':
     '它仍在其地址运行，但租约已过期：它无法连接 etcd',
   'it returns with the data on its disk, so bring it back first': '它会带着磁盘上的数据恢复，请先让它恢复',
-  'its data directory {directory} was empty when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again':
-    '节点 {successor} 在其数据目录 {directory} 启动时，该目录是空的：如果磁盘未挂载或目录被移走，请停止节点 {successor}，放回该目录，然后重新启动服务器',
+  'its data directory {directory} had no server_meta.txt when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again':
+    '节点 {successor} 在其数据目录 {directory} 启动时，该目录中没有 server_meta.txt：如果磁盘未挂载或目录被移走，请停止节点 {successor}，放回该目录，然后重新启动服务器',
   'if its disk was replaced, it returns empty and under a new id, and `vearchctl node replace {node} --to NEW` makes its replicas there':
     '如果它的磁盘已更换，它会以新的编号空着回来，用 `vearchctl node replace {node} --to NEW` 在那里重建它的副本',
   'its log was deleted while it was running, so it cannot return: start a server on a new, empty directory (--data-dir, or global.data in its configuration file); that gets a new id[, and `vearchctl node replace {node} --to NEW` gives it the replicas]':

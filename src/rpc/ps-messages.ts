@@ -66,6 +66,8 @@ export interface LogLoss {
   readonly lost: readonly (readonly [from: number, to: number])[]
   /** Later entries than the last one may be lost as well; nobody can tell. */
   readonly mayLackMore: boolean
+  /** The log of the server has lost at least this much at its end; absent if that is not known. */
+  readonly cutBytes?: number | undefined
   /** The last entry of the newest checkpoint, which has everything up to there; null if there is no checkpoint. */
   readonly checkpoint: number | null
   /** The last entry that is left in the log. */

@@ -17,7 +17,7 @@ import type {StoredRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive, spaceName} from '../snapshot/cluster-snapshot.js'
 import {outvotedReplicas} from '../snapshot/divergence.js'
 import {idsInUse} from '../snapshot/ids-in-use.js'
-import {docsOf, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
+import {docsOf, hasLostMajority, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {damagedReplicas, hasReport, lastOpenReplica, rescueCommand, soundReplicas} from '../snapshot/replica-facts.js'
 import {withPlacement} from './placements.js'
 import {blockedBy, type Plan} from './plan.js'
@@ -55,7 +55,7 @@ export function planRepair(
     action: `repair ${check.code}${subject === null ? '' : ` ${subject}`}`,
     ...options,
   })
-  for (const finding of found) {
+  for (const finding of onePerSubject(found)) {
     recipe(draft, finding)
     draft.cures(check.code, subjectText(finding.subject))
   }
@@ -64,6 +64,11 @@ export function planRepair(
 
 /** The fields that identify a finding. */
 export type FindingName = Pick<Finding, 'code' | 'subject'>
+
+/** A check can have several findings about one subject, such as one for each replica, and its recipe repairs them all. */
+function onePerSubject<Named extends FindingName>(findings: readonly Named[]): Named[] {
+  return [...new Map(findings.map((finding) => [findingText(finding), finding])).values()]
+}
 
 /**
  * Plans the repair of many findings at once. Findings that cannot be repaired or do not exist any more are reported as
@@ -79,7 +84,7 @@ export function planRepairs(snapshot: ClusterSnapshot, wanted: readonly FindingN
     draft.block(blockedBy('plan.blocked.finding', {code, subject: subjectText(subject), reason}))
   const codes = Object.keys(recipes)
   const rank = ({code}: FindingName) => codes.indexOf(code)
-  for (const finding of wanted.toSorted((a, b) => rank(a) - rank(b))) {
+  for (const finding of onePerSubject(wanted).toSorted((a, b) => rank(a) - rank(b))) {
     const {code} = finding
     const current = found.get(findingText(finding))
     const recipe = recipes[code]
@@ -177,7 +182,12 @@ function rebuildReplica(draft: PlanDraft, finding: Finding): void {
       `${isAlone ? 'restore a backup' : 'start the servers with the other replicas, or restore a backup'}: vearchctl why partition ${observed.id}`,
     )
   }
-  for (const {node} of damagedReplicas(observed)) {
+  const damaged = damagedReplicas(observed).map(({node}) => node)
+  if (hasLostMajority(observed, damaged)) {
+    const reason = sentence`partition ${observed.id} has too few intact replicas to elect a leader`
+    throw refused(reason, `vearchctl why partition ${observed.id}`)
+  }
+  for (const node of damaged) {
     if (!draft.observed(observed.id).placement.replicas.includes(node)) continue
     draft.remove(observed.id, node)
     draft.add(observed.id, node)

@@ -94,12 +94,14 @@ export async function lossFor(parts: DamagedReplicaParts, damage: GroupDamage): 
   if (others.length > 1) {
     throw refused(
       sentence`partition ${parts.id} has other replicas on nodes ${others.join(', ')}, and is restored from its leader`,
+      `vearchctl why partition ${parts.id}`,
     )
   }
   return {
     other: others[0] ?? null,
     lost: damage.lost,
     mayLackMore: damage.mayLackEntries,
+    cutBytes: damage.cutBytes,
     checkpoint: (await newestImage(parts))?.appliedIndex ?? null,
     lastIndex: parts.log.lastIndex,
   }

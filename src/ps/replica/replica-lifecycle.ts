@@ -145,7 +145,8 @@ export class ReplicaLifecycle {
   async logLoss(): Promise<LogLoss> {
     const damage = this.host.damage?.of(this.id) ?? null
     if (damage !== null) return lossFor(this.#restoreParts(), damage)
-    throw refused(sentence`the log of partition ${this.id} has lost nothing`)
+    const facts = {isIntact: true}
+    throw new CodedError('GUARD_FAILED', sentence`the log of partition ${this.id} has lost nothing`, {facts})
   }
 
   // The following methods must run in the partition's turn.

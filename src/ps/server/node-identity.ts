@@ -80,7 +80,7 @@ async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFil
   if (isWhole) return
   const found = mark === null ? 'is missing' : 'belongs to another node'
   throw new CodedError('DATA_CORRUPT', `the raft log of node ${Id} ${found}: ${raftDirectory(directory)}`, {
-    hint: sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID brings back those that had no other replica, and vearchctl node replace ${Id} --to NEW the others`,
+    hint: sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID --force=down brings back those without a majority elsewhere, and vearchctl node replace ${Id} --to NEW the others`,
   })
 }
 

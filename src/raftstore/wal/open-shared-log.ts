@@ -107,10 +107,9 @@ async function repair(env: LogEnv, options: SharedLogOptions): Promise<void> {
   }
   const kept = (await damagedLogs(disk, directory)).at(-1) ?? ''
   const into = `damaged-${numberOf(kept) + 1}`
-  await writeDamage(disk, directory, {
-    groups: union(before.groups, found),
-    replacing: {upTo: survey.lastSequence, into},
-  })
+  const {cutBytes, lastSequence: upTo} = survey
+  const groups = union(before.groups, cutBytes === 0 ? found : found.map((damage) => ({...damage, cutBytes})))
+  await writeDamage(disk, directory, {groups, replacing: {upTo, into}})
   for (const damage of found) log.error('wal.group.damaged', {...damage})
   await replace(env, directory)
 }
@@ -167,7 +166,8 @@ function union(before: readonly GroupDamage[], found: readonly GroupDamage[]): G
   for (const damage of found) {
     const earlier = all.get(damage.group) ?? {lost: [], through: 0, mayLackEntries: false}
     all.set(damage.group, {
-      group: damage.group,
+      ...earlier,
+      ...damage,
       lost: [...earlier.lost, ...damage.lost].sort(([a], [b]) => a - b),
       through: Math.max(earlier.through, damage.through),
       mayLackEntries: earlier.mayLackEntries || damage.mayLackEntries,

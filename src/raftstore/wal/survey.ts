@@ -41,6 +41,8 @@ export interface GroupDamage {
   readonly through: number
   /** Entries after the last one may be lost as well, or some may have been replaced by others since. */
   readonly mayLackEntries: boolean
+  /** A lower bound on what the log of all groups has lost at its end; absent if the durable end shows no such loss. */
+  readonly cutBytes?: number
 }
 
 /** Why a group may have lost records that left no trace. */
@@ -59,6 +61,8 @@ const nothing = new Uint8Array(0)
 
 export class Survey {
   readonly state = new LogState()
+  /** What is missing before the durable end. */
+  cutBytes = 0
   readonly #doubts = new Map<number, Doubt>()
   /** Groups that may have lost records if a whole segment is missing. */
   readonly #doubtsOfMissing = new Set<number>()
@@ -82,8 +86,8 @@ export class Survey {
       const names = segmentNames(await disk.list(directory))
       for (const name of names) await survey.#segment(name, name === names.at(-1))
       const durable = await readDurableEnd(disk, directory)
-      const lost = bytesLost(durable, survey.#reached)
-      if (lost > 0) survey.#unreadable(lost)
+      survey.cutBytes = bytesLost(durable, survey.#reached)
+      if (survey.cutBytes > 0) survey.#unreadable(survey.cutBytes)
       survey.#lastSequence = Math.max(survey.#lastSequence, durable.sequence)
       survey.#settle()
       return survey

@@ -199,6 +199,16 @@ test.each<[string, Change, string, string | null, RegExp]>([
     null,
     /no other replica is intact/,
   ],
+  [
+    'two damaged replicas of three, which leave no leader',
+    (cluster) => {
+      for (const node of [1, 2, 3]) cluster.putInfo(node, infoOf(1, node, {leader: 0, members: []}))
+      for (const node of [2, 3]) damage(cluster, node)
+    },
+    'VC137',
+    null,
+    /too few intact replicas to elect a leader/,
+  ],
   ['an unknown check code', () => {}, 'VC7', null, /check VC7 does not exist/],
 ])('a repair is refused for %s', (_, change, code, subject, reason) => {
   expect(() => planRepair(fixture(change), code, subject)).toThrow(reason)
@@ -212,6 +222,13 @@ test('a damaged replica is removed and added again on the same node, after its l
   )
   expect(plan.steps.map((step) => step.do)).toEqual(['transferLeader', 'removeReplica', 'addReplica'])
   expect(plan.steps.slice(1)).toMatchObject([{node: 1}, {node: 1}])
+})
+
+test('two damaged replicas of one partition are rebuilt once each', () => {
+  const snapshot = fixture((cluster) => {
+    for (const node of [2, 3]) damage(cluster, node)
+  })
+  expect(planRepair(snapshot, 'VC137', null).steps).toMatchObject([{node: 2}, {node: 2}, {node: 3}, {node: 3}])
 })
 
 test('the removal of a lock cannot be undone', () => {

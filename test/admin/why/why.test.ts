@@ -11,6 +11,7 @@ import {spaceToExplain, whyLostSpace, whySpace} from '../../../src/admin/diagnos
 import {messageText} from '../../../src/admin/messages/message.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import {ReplicaState} from '../../../src/entity/partition.js'
+import {damagedLog} from '../../../src/entity/report.js'
 import {type ClusterFixture, fixture, infoOf, keys, nowMs, statsOf} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void
@@ -157,6 +158,19 @@ test('a partition whose replica was not opened, or lost a part of its log, is ex
   expect(findingsOf(checkOf('VC137'), damaged).map(({next}) => next)).toEqual(['vearchctl partitions salvage 1'])
 })
 
+test.each([
+  {damaged: [3], next: 'vearchctl repair VC137 1'},
+  {damaged: [2, 3], next: 'vearchctl partitions restore 1'},
+])('without a leader, damaged logs on nodes $damaged of three lead to $next', ({damaged, next}) => {
+  const error = `data_corrupt: ${damagedLog} has lost log entry 7 of partition 1`
+  const snapshot = fixture((cluster) => {
+    for (const node of [1, 2, 3]) cluster.putInfo(node, infoOf(1, node, {leader: 0, members: []}))
+    for (const node of damaged) cluster.changeInfo(node, 1, {error})
+  })
+  expect(findingsOf(checkOf('VC137'), snapshot).map((finding) => finding.next)).toEqual(damaged.map(() => next))
+  expect(commands(whyPartition(snapshot, partitionId(1)))).toContain(next)
+})
+
 test('an old copy in quarantine is not offered while a restart would open the only replica', () => {
   const snapshot = fixture((cluster) => {
     cluster.keepOnly(3, 1)
@@ -193,7 +207,7 @@ test('a server in whose directory another one started is brought back with its d
     cluster.records.set(keys.startedServer(nodeId(9)), {...place, sinceMs: nowMs})
   })
   const text = tree(whyPartition(snapshot, partitionId(1)))
-  expect(text).toContain('its data directory /data was empty when node 9 started there: if the disk is not mounted')
+  expect(text).toContain('its data directory /data had no server_meta.txt when node 9 started there: if the disk')
   expect(text).not.toContain('it returns with the data on its disk')
 })
 

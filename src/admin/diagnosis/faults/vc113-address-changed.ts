@@ -11,7 +11,7 @@ const say = texts({
   VC113: 'its address changed from {before} to {now}',
   'VC113.successor': 'its address {ip} now belongs to node {successor}, which started there without its data',
   'why.node.emptyDirectory':
-    'its data directory {directory} was empty when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again',
+    'its data directory {directory} had no server_meta.txt when node {successor} started there: if the disk is not mounted or the directory was moved, stop node {successor}, put the directory back and start the server again',
 })
 
 /** The message of this check, which registering a server also prints. */

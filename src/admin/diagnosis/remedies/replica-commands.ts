@@ -2,6 +2,7 @@
 
 import type {NodeId} from '../../../entity/ids.js'
 import {sameNodes} from '../../../entity/partition.js'
+import {damagedLog} from '../../../entity/report.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {
   hasLeader,
@@ -10,7 +11,14 @@ import {
   type ObservedReplica,
   votingReplicas,
 } from '../../snapshot/observed-partition.js'
-import {heldBy, isolatedMembers, isServing, lacksDocuments, unconfirmedBy} from '../../snapshot/replica-facts.js'
+import {
+  heldBy,
+  isolatedMembers,
+  isServing,
+  lacksDocuments,
+  nodesReporting,
+  unconfirmedBy,
+} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
 import {type BlockedPort, blockedPortsOf} from '../../snapshot/states/symptoms.js'
@@ -21,14 +29,18 @@ import {raisedFileLimit, restartCommand, startCommand} from './server-commands.j
  *
  * A server that may not open enough files names the setting, and is started again with a higher limit. A server that has lost a
  * part of its log names the command itself. That is meant for a partition without a leader, because a leader restores the replica.
+ * If most replicas have a damaged log, none will be elected.
  */
 export function replicaRemedy(
-  {raft}: ObservedPartition,
+  observed: ObservedPartition,
   replica: ObservedReplica,
   snapshot: ClusterSnapshot,
 ): string | null {
   const [salvage = null] = /vearchctl partitions salvage \d+/.exec(replica.info?.error ?? '') ?? []
-  if (salvage !== null) return raft?.leader == null ? salvage : null
+  if (salvage !== null) return observed.raft?.leader == null ? salvage : null
+  const waiting = nodesReporting(observed, damagedLog)
+  if (waiting.includes(replica.node) && hasLostMajority(observed, waiting))
+    return `vearchctl partitions restore ${observed.id}`
   const [, files = null] = /may have (\d+) files open.*LimitNOFILE/.exec(replica.info?.error ?? '') ?? []
   if (files !== null) return raisedFileLimit(replica.node, Number(files), snapshot)
   return awaitsRestart(replica) ? restartCommand(replica.node, snapshot) : null

@@ -47,8 +47,9 @@ export async function prepareSalvage(session: Session, partition: PartitionId): 
     const address = holders[at]
     if (answer.answered && address !== undefined) return salvageOn(session, partition, address, answer.value)
   }
-  const refusal = answers.find((answer) => !answer.answered)
-  if (refusal !== undefined) throw refusal.error
+  const errors = answers.flatMap((answer) => (answer.answered ? [] : answer.error))
+  // That one replica has lost nothing says nothing about the others.
+  if (errors.length > 0) throw errors.find(({facts}) => facts.isIntact !== true) ?? errors[0]
   throw new CodedError('PARTITION_NOT_EXIST', sentence`no server that is up has partition ${partition}`, {
     hint: `vearchctl why partition ${partition}`,
   })
@@ -85,8 +86,9 @@ async function ownerOf(meta: MetaReading, partition: PartitionId): Promise<Owned
 }
 
 /** "entries 12 to 14, 20 of its log, and perhaps the last ones". */
-export function lossText({lost, mayLackMore}: Pick<LogLoss, 'lost' | 'mayLackMore'>): string {
+export function lossText({lost, mayLackMore, cutBytes}: Pick<LogLoss, 'lost' | 'mayLackMore' | 'cutBytes'>): string {
   const ranges = lost.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`)).join(', ')
-  if (ranges === '') return 'perhaps the last entries of its log'
-  return `entries ${ranges} of its log${mayLackMore ? ', and perhaps the last ones' : ''}`
+  const cut = cutBytes ? ` (the log of all partitions of this server has lost at least its last ${cutBytes} bytes)` : ''
+  if (ranges === '') return `perhaps the last entries of its log${cut}`
+  return `entries ${ranges} of its log${mayLackMore ? `, and perhaps the last ones${cut}` : ''}`
 }

@@ -10,7 +10,7 @@ export type {VerifiedFile}
 
 /** This command works offline, so it cannot tell whether other servers have replicas. */
 const damageHint =
-  'do not change the directory: it may have the only copy of a partition. To find other replicas: vearchctl partitions list'
+  'do not change the directory: it may have the only copy of a partition. Copy it, then start the server, which repairs what it can; vearchctl doctor names the rest'
 
 /**
  * Checks whether the directories of a stopped server still hold exactly what was written to them. Nothing is changed,
