@@ -9,6 +9,7 @@ import {createDb} from '../../src/admin/topics/entities/requests.js'
 import {listSpaces, type SpaceName, type SpaceRow, spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
+import {notify} from '../../src/cli/output/output.js'
 import {taskProgress} from '../../src/cli/output/task-progress.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer, string as text} from '../../src/cli/parameters/flags.js'
@@ -104,7 +105,13 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const {name} = this.args
     const {as: db = name, 'of-cluster': cluster = meta.keys.cluster, 'backup-version': version = null} = this.flags
     if (db.includes('/')) throw new CodedError('USAGE', sentence`--as ${db} names a space, but a whole db is restored`)
-    const sources = (await backedUpSpaces(store, {cluster, db: name, space: null, version})).map(spaceNamed)
+    const ofDb = {cluster, db: name, space: null, version}
+    const chosen = await backedUpSpaces(store, ofDb)
+    const all = version === null ? chosen : await backedUpSpaces(store, {...ofDb, version: null})
+    // No warning: a space that was made later, or deleted before, lacks this version without any fault.
+    for (const space of all.filter((one) => !chosen.includes(one)))
+      notify(this.words.translate(sentence`space ${space} has no backup ${version}, and is left out`))
+    const sources = chosen.map(spaceNamed)
     const {rows} = await listSpaces(meta, db)
     const isPresent = ({space}: SpaceName) => rows.some(({name}) => name === space)
     return {

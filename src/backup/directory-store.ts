@@ -4,6 +4,7 @@ import type {DirectoryStorage} from '../entity/backup.js'
 import {readBytesAt, withFile, writeSynced} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
+import {changedObject} from './block-store.js'
 import type {ObjectStore} from './object-calls.js'
 
 /** Objects as files below a directory. Several servers may write the same one at the same time. */
@@ -18,7 +19,10 @@ export class DirectoryStore implements ObjectStore {
   }
 
   read(key: string): Promise<Uint8Array | null> {
-    return this.#run(() => this.env.disk.readFile(this.#path(key)))
+    const blame = (thrown: NodeJS.ErrnoException) => {
+      throw thrown.code === 'EISDIR' ? changedObject(this, key) : thrown
+    }
+    return this.#run(() => this.env.disk.readFile(this.#path(key)).catch(blame))
   }
 
   readPart(key: string, from: number, bytes: number): Promise<Uint8Array | null> {

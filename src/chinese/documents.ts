@@ -77,6 +77,7 @@ export const documentsChinese = {
   'row {} of {} has no vector': '{1} 的第 {0} 行没有向量',
   'ivecs takes whole numbers of 32 bits, not {}': 'ivecs 只接受 32 位整数，不接受 {0}',
   'write .fvecs or .npy': '请写为 .fvecs 或 .npy',
+  'space {} has no backup {}, and is left out': '空间 {0} 没有备份 {1}，已略过',
   'space {} exists already, and was not restored': '空间 {0} 已存在，未恢复',
   '--as {} names a space, but a whole db is restored': '--as {0} 指定的是空间，但恢复的是整个数据库',
   'it has an INT96 timestamp that overflowed or is before the year 0': '其中有已溢出或早于公元 0 年的 INT96 时间戳',

@@ -24,6 +24,8 @@ export const partitionsChinese = {
   'a replica that a restart opens': '一个重启后即可打开的副本',
   '{} documents and further writes in its log': '{0} 个文档，日志中还有其他写入',
   '{} documents': '{0} 个文档',
+  'vearchctl partitions restore {} --empty puts the damaged replicas there; then run this command again':
+    'vearchctl partitions restore {0} --empty 会把损坏的副本移入隔离区；之后请再次运行此命令',
   'restore a backup of its space, or let it begin without documents: vearchctl partitions restore {} --empty':
     '请恢复其空间的备份，或让它从没有文档的状态开始：vearchctl partitions restore {0} --empty',
   'the documents in {} have other fields than space {}: {}': '{0} 中的文档与空间 {1} 的字段不同：{2}',

@@ -55,8 +55,8 @@ export const serversChinese = {
   'none of the masters ({}) has an address of this machine': '各 master（{0}）的地址都不是本机地址',
   'correct the address in [[masters]], or select the entry of this machine with --master NAME':
     '请更正 [[masters]] 中的地址，或用 --master NAME 选择本机的条目',
-  'partition {} has other replicas on nodes {}, and is restored from its leader':
-    '分区 {0} 在节点 {1} 上有其他副本，会从主副本恢复',
+  'partition {} has other replicas on nodes {}, so it can only be restored from one of them':
+    '分区 {0} 在节点 {1} 上有其他副本，因此只能从其中之一恢复',
   'for a new id, omit --node-id or use --node-id {}': '要取得新编号，请去掉 --node-id，或使用 --node-id {0}',
   'for a new id, omit --node-id': '要取得新编号，请去掉 --node-id',
   'a new server cannot have the id {}: {}': '新服务器不能使用编号 {0}：{1}',

@@ -1,5 +1,5 @@
 /** What the end of a backup and its deletion do when the storage has lost something, or does not tell the truth. */
-import {mkdtemp, rename, rm, symlink} from 'node:fs/promises'
+import {mkdir, mkdtemp, rename, rm, symlink} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest'
@@ -165,6 +165,15 @@ test('nothing is deleted from a directory if the record of another backup is a l
   await rename(record, `${record}.away`)
   await symlink(join(home, 'not-mounted'), record)
   await expect(remove('1')).rejects.toThrow(/nothing was deleted.*is listed, but cannot be read/)
+})
+
+test('a directory in place of a block damages only the backups that need it', async () => {
+  await openDirectory()
+  await backUp('1')
+  const {own} = await backUp('2')
+  await store.remove(own)
+  await mkdir(join(store.place, own))
+  expect([await isWhole('1'), await isWhole('2')]).toEqual([true, false])
 })
 
 describe('a bucket that does not tell the truth', () => {

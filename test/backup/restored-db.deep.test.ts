@@ -4,7 +4,7 @@ import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import {secondText} from '../../src/backup/log/log-index.js'
 import {TestCluster} from '../harness/cluster.js'
-import {runJson} from '../harness/run-cli.js'
+import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 
 const fields = [
@@ -143,4 +143,17 @@ test('each second has the spaces, indexes, ranges and documents of its time', as
   expect(await expectRestored(first)).toEqual([expect.stringMatching(/space:\[later\].*no backup was complete/)])
   expect(await expectRestored(second)).toEqual([])
   expect(await expectRestored(third)).toEqual([expect.stringMatching(/space:\[later\]/)])
+})
+
+test('a restore of one version names the spaces that lack it', async () => {
+  const once = join(cluster.directory, 'once')
+  await mkdir(once)
+  await cluster.ask('POST', '/dbs/two')
+  for (const name of ['a', 'b']) await cluster.ask('POST', '/dbs/two/spaces', {name, replica_num: 1, fields})
+  await run(`backup create two --to ${once}`)
+  const version = (await run(`backup create two/a --to ${once}`)).data?.[0]?.version
+  const line = `backup restore two --from ${once} --as one --backup-version ${version} --conf ${cluster.conf}`
+  const {code, stderr} = await runCli(line.split(' '))
+  expect([code, stderr]).toEqual([0, expect.stringContaining(`space two/b has no backup ${version}, and is left out`)])
+  expect(await cluster.ask('GET', '/dbs/one/spaces')).toMatchObject([{space_name: 'a'}])
 })

@@ -397,9 +397,16 @@ describe('vearchctl backup', () => {
     expect(body.warnings).toEqual([expect.stringContaining('space twice/items is still being restored')])
   })
 
-  test('warns of a backup that has lost its record', async () => {
+  test('calls a backup without its record damaged, or warns of it if it may not have completed', async () => {
     const {data: [created] = []} = (await command('backup create db/items --to', ...storage())).body
-    expect(s3.objects.delete(`tool/test/backup/db/items/${created?.version}/backup.json`)).toBe(true)
+    const prefix = `tool/test/backup/db/items/${created?.version}/`
+    expect(s3.objects.delete(`${prefix}backup.json`)).toBe(true)
+    expect((await command('backup verify --from', ...storage())).code).toBe(11)
+    for (const named of ['', ` --backup-version ${created?.version}`]) {
+      const {body} = await command(`backup restore db/items --as db/older${named} --from`, ...storage())
+      expect(body.error?.message).toContain('backup.json in s3://backups/tool')
+    }
+    expect(s3.objects.delete(`${prefix}completed`)).toBe(true)
     const {code, body} = await command('backup verify --from', ...storage())
     expect([code, body.warnings]).toEqual([
       0,

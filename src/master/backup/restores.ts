@@ -158,10 +158,14 @@ export class Restores {
 
 /** Errors: PARAM_ERROR, which lists the versions that exist; DATA_CORRUPT. */
 async function foundBackup(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined) {
-  const newest = () => newestBackup(store, source).catch(damageOnly)
-  const found = wanted === undefined ? await newest() : await readBackup(store, {...source, version: wanted})
+  const reading =
+    wanted === undefined ? newestBackup(store, source) : readListedBackup(store, {...source, version: wanted})
+  const found = await reading.catch(damageOnly)
   if (found instanceof CodedError)
-    throw new CodedError('DATA_CORRUPT', `${found.detail}; name another version: vearchctl backup list shows them`)
+    throw new CodedError(
+      'DATA_CORRUPT',
+      `${found.detail}; restore this space from another version: see vearchctl backup list`,
+    )
   if (found !== null) return found
   const complete: string[] = []
   for (const name of wanted === undefined ? [] : await backupNames(store, source)) {

@@ -93,7 +93,7 @@ export async function lossFor(parts: DamagedReplicaParts, damage: GroupDamage): 
   const others = await othersOf(parts)
   if (others.length > 1) {
     throw refused(
-      sentence`partition ${parts.id} has other replicas on nodes ${others.join(', ')}, and is restored from its leader`,
+      sentence`partition ${parts.id} has other replicas on nodes ${others.join(', ')}, so it can only be restored from one of them`,
       `vearchctl why partition ${parts.id}`,
     )
   }

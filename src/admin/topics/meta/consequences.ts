@@ -55,12 +55,7 @@ export async function simulateRestore(session: Session, {changes}: PreparedChang
   const silent = [...now.metadata.startedServers.keys()].filter((node) => now.nodes.get(node)?.answered !== true)
   const unknown = silent.map((node) => `node ${node} does not respond, so what it would lose is not known`)
   const warnings = [...unknown, ...reverted(now, then)]
-  return {
-    rows,
-    source: sourceOf(live),
-    warnings,
-    exit: exit === 'ok' && warnings.length > 0 ? 'partial' : exit,
-  }
+  return {rows, source: sourceOf(live), warnings, exit: exit === 'ok' && warnings.length > 0 ? 'partial' : exit}
 }
 
 /**

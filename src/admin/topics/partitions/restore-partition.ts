@@ -90,7 +90,11 @@ export async function preparePartitionRestore(
   const copy = isEmpty ? null : copies[0]
   if (copy === undefined) {
     const detail = sentence`no server that is up has documents of partition ${partition} in quarantine`
-    const hint = sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${partition} --empty`
+    // One or two replicas with a damaged log are salvaged instead.
+    const hint =
+      nodesReporting(observed, damagedLog).length > 2
+        ? sentence`vearchctl partitions restore ${partition} --empty puts the damaged replicas there; then run this command again`
+        : sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${partition} --empty`
     throw new CodedError('NOT_FOUND', detail, {hint})
   }
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
