@@ -129,6 +129,7 @@ describe('a cluster in production', () => {
     }
     await writer.stop()
     expect(await missingIn(cluster, orders, writer.acknowledged)).toEqual([])
-    expect((await runCli(words('partitions verify --deep'))).code).toBe(0)
+    const verified = await runJson(words('partitions verify --deep --node-timeout 10s'))
+    expect(verified.code, JSON.stringify(verified.body)).toBe(0)
   })
 })

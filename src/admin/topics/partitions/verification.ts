@@ -16,7 +16,7 @@ export interface Verification {
   /** `partly`: the compared replicas are equal, but not all could be compared. */
   readonly verdict: 'equal' | 'different' | 'partly' | 'notComparable'
   readonly replicas: readonly (ReplicaContent & {readonly applied: number})[]
-  /** Replicas that did not answer, or did so without a raft status. */
+  /** Replicas that did not answer or, if only counts were compared, did so without a raft status. */
   readonly missing: readonly NodeId[]
   /** Null if only counts were compared. */
   readonly deep: (DeepComparison & {readonly versions: readonly Version[]}) | null
@@ -79,7 +79,9 @@ export async function deepVerificationOf(
   const compared = await compareDocuments(observed.id, nodes, {...options, digest})
   const deep = {...compared, versions: await versionsAt(observed.id, compared.differing, nodes, calls)}
   const unreachable = deep.silent.map(({node}) => node)
-  const missing = [...new Set([...shallow.missing, ...unreachable])]
+  // Checksums need no raft status, which the report lacks if it came through a master or the replica was applying entries.
+  const unasked = shallow.missing.filter((node) => !nodes.some(({id}) => id === node))
+  const missing = [...unasked, ...unreachable]
   const result = {...shallow, deep, missing}
   if (deep.differing.length > 0) return {...result, verdict: 'different'}
   if (nodes.length - unreachable.length < 2) return {...result, verdict: 'notComparable'}
