@@ -10,7 +10,8 @@ import {noPause, segmentFile, segmentOf} from './segments.js'
 const seed = testSeed()
 const numbered = (count: number) => ({count, docid: (row: number) => row, id: (row: number) => `${row}`})
 
-test('a column with too many terms for an index is filtered by its values', async () => {
+// It computes for up to a minute, and in CI at a lower priority than the live clusters beside it.
+test('a column with too many terms for an index is filtered by its values', {timeout: 900_000}, async () => {
   const specs = [
     {field: 'tags', type: FieldType.stringArray, isNullable: true, isIndexed: true},
     {field: 'n', type: FieldType.int, isNullable: false, isIndexed: true},
