@@ -67,7 +67,7 @@ export async function readSealedRecord<T>(store: ObjectStore, key: string, field
   throw changedObject(store, key)
 }
 
-/** As `readBackup`, for a version that was listed: it only counts as not completed if neither a record nor its mark is listed. */
+/** As `readBackup`, for a listed version. Errors: also DATA_CORRUPT if the record is absent, but it or `completed` is listed. */
 export async function readListedBackup(store: ObjectStore, name: BackupName): Promise<SpaceBackup | null> {
   const backup = await readBackup(store, name)
   if (backup !== null) return backup

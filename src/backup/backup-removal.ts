@@ -5,7 +5,8 @@
  * versions come from two listings, from the index and from the masters' own record; each one's record is asked for by
  * its key; and if any two of these disagree, nothing is removed. All of this is read before the first removal.
  *
- * The record goes first, after its mark, and the other objects of the version last, so the same request completes one that was interrupted.
+ * The order is: the object `completed`, the record, the blocks, the other objects of the version. So the same request
+ * completes a removal that was interrupted.
  */
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {blockSizesOf, damageOnly, readListedBackup} from './backup-catalogue.js'

@@ -70,7 +70,7 @@ const declined: readonly ErrorName[] = [
 ]
 
 export type CallBody<M extends PsMethod> = Omit<PsRequest<M>, 'partitionId'>
-/** `atLeast` is raised to what earlier answers have shown. */
+/** `atLeast` is a log index that the replica must have applied. It is raised to the router's read watermark. */
 export type ReadBody<M extends PsMethod> = Omit<CallBody<M>, 'leader'> & Pick<ReadMode, 'atLeast'>
 
 /** Makes a new request for each attempt. For a read, `shown` says how much of the log the answer must include. */
