@@ -59,8 +59,8 @@ export const findingsChinese = {
   'the keys for id {id} and name {called} contradict each other': '编号 {id} 与名称 {called} 的键互相矛盾',
   'missing: {absent}': '缺少：{absent}',
   'server has partitions that are not in the metadata': '服务器上有元数据中不存在的分区',
-  'Vearch’s clean_task deletes the data of partitions without a record, immediately and on every server. If you need the data, restore the record (see VC105) before anyone runs clean_task. If they were lost when an older backup was restored, `vearchctl meta undo` undoes that on the machine where it was done.':
-    'Vearch 的 clean_task 会立即在每台服务器上删除没有记录的分区的数据。如果需要这些数据，请在运行 clean_task 之前恢复记录（见 VC105）。',
+  'Vearch’s clean_task deletes the data of partitions without a record, immediately and on every server. If you need the data, restore the record (see VC105) before anyone runs clean_task. A whole space can be recovered from its servers, with `vearchctl meta recover --as`. If they were lost when an older backup was restored, `vearchctl meta undo` undoes that on the machine where it was done.':
+    'Vearch 的 clean_task 会立即在每台服务器上删除没有记录的分区的数据。如果需要这些数据，请在运行 clean_task 之前恢复记录（见 VC105）。整个空间可以用 `vearchctl meta recover --as` 从其服务器恢复。如果记录是在恢复较早的备份时丢失的，可在执行恢复的机器上用 `vearchctl meta undo` 撤销。',
   '{count} {count|partition has|partitions have} no metadata record; clean_task would delete the data: {partitions}[ and {more} more][; `{action}` deleted the records at {at}]':
     '{count} 个分区没有元数据记录，clean_task 会删除其数据：{partitions}[，另有 {more} 个][；`{action}` 于 {at} 删除了这些记录]',
   'next start of a server would remove data': '服务器下次启动会移除数据',
@@ -306,8 +306,8 @@ export const findingsChinese = {
     '启用认证时，客户端和命令都用该账户登录。请写回它的记录。如果 etcd 的历史中已没有该记录，请重新启动一个 master：它会重新创建该账户，并以 signkey 为密码。',
   'its record is missing, so its requests are refused': '其记录缺失，因此它的请求会被拒绝',
   'the records of all spaces are lost': '所有空间的记录都已丢失',
-  'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.':
-    '服务器上有数据，但没有任何空间的记录，例如 master 的目录已丢失。请停止分区服务器，恢复元数据的备份，再重新启动它们。在此之前不要创建任何空间：新分区可能会得到旧分区的编号。如果空间是有意删除的，请屏蔽此结果。',
+  'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Without a backup, VC109 tells how to recover each space from its servers. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.':
+    '服务器上有数据，但没有任何空间的记录，例如 master 的目录已丢失。请停止分区服务器，恢复元数据的备份，再重新启动它们。如果没有备份，VC109 会说明如何从服务器恢复每个空间。在此之前不要创建任何空间：新分区可能会得到旧分区的编号。如果空间是有意删除的，请屏蔽此结果。',
   'servers have data of {count} {count|partition|partitions}, but there is no record of any space: {partitions}[ and {more} more]':
     '服务器上有 {count} 个分区的数据，但没有任何空间的记录：{partitions}[，另有 {more} 个]',
   'the records of {count} {count|partition|partitions}, which were there {age} ago, are gone: {partitions}[ and {more} more]':
@@ -374,8 +374,8 @@ export const findingsChinese = {
     '证书 {name} 已于 {at} 过期：已建立的连接仍可使用，但在替换其文件之前无法建立新连接',
   'the certificate of node {node} has expired': '节点 {node} 的证书已过期',
   'the metadata is older than the servers': '元数据比服务器上的数据旧',
-  'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.':
-    '服务器上有些含文档的分区是在 etcd 当前状态之后创建的。请停止分区服务器，恢复较新的记录，再启动它们。之前运行过命令的机器会保留一份记录副本，此时检查结果会给出该文件；否则请使用较新的备份。请先用 --simulate 试运行，因为文件中没有的空间会失去其记录。在此之前不要运行 clean_task：它会删除这些分区。',
+  'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup, or recover each space as VC109 tells. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.':
+    '服务器上有些含文档的分区是在 etcd 当前状态之后创建的。请停止分区服务器，恢复较新的记录，再启动它们。之前运行过命令的机器会保留一份记录副本，此时检查结果会给出该文件；否则请使用较新的备份，或按 VC109 的说明恢复每个空间。请先用 --simulate 试运行，因为文件中没有的空间会失去其记录。在此之前不要运行 clean_task：它会删除这些分区。',
   'the metadata is older than the servers, as after a restore of etcd: no request reaches the documents of {count} newer {count|partition|partitions}: {examples}[ and {more} more]':
     '元数据比服务器上的数据旧，例如 etcd 被恢复之后：请求无法访问 {count} 个较新分区的文档：{examples}[ 以及另外 {more} 个]',
   'the majority of masters is lost': 'master 失去多数派',
@@ -423,6 +423,8 @@ export const findingsChinese = {
   'partition that takes most of the load': '承担大部分负载的分区',
   'Documents are spread by the hash of their id, and searches go to every partition. So one partition is this much busier than its neighbours only if clients read or write the same few ids, or name the partition. More partitions do not help then; more replicas spread the reads. `vearchctl top` shows the rate of each partition.':
     '文档按 id 的哈希分布，搜索会发往每个分区。因此只有当客户端反复读写少数几个 id，或指定了分区时，一个分区才会比其他分区忙这么多。这时增加分区没有帮助；增加副本可以分担读取。`vearchctl top` 显示每个分区的请求速率。',
+  'servers have its data, but the metadata has no record of it[, nor of its db {db}][; {lacking|partition|partitions} {lacking} not found]':
+    '服务器上有它的数据，但元数据中没有它的记录[，也没有其数据库 {db} 的记录][；未找到分区 {lacking}]',
   'it keeps the data of {count} {count|partition|partitions} that no record names, closed: {examples}[ and {more} more]; if the metadata went back in time, restore a newer backup of it':
     '它保留着 {count} 个没有任何记录的分区的数据，未打开：{examples}[，另有 {more} 个]；如果元数据回退到了较早的时间，请恢复较新的元数据备份',
 }

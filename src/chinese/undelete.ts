@@ -13,6 +13,13 @@ export const undeleteChinese = {
     '这些日期的新文档进入下一个范围。在宽限期（默认一天）内可用 `space undelete --range` 恢复。Vearch 没有宽限期。',
   'a dropped range of the space': '该空间已删除的范围',
   'which of the deleted spaces of this name; default: the last': '同名的已删除空间中的哪一个；默认：最后删除的',
+  'recover a space from its servers, under this name': '从服务器恢复空间，并使用此名称',
+  'no server that responds has a space {} that the metadata lacks': '没有任何有响应的服务器持有元数据中缺少的空间 {0}',
+  'space {} already exists': '空间 {0} 已存在',
+  'choose another name with --as': '请用 --as 另取名称',
+  'partition {} is deleted or belongs to another space': '分区 {0} 已被删除，或属于另一个空间',
+  'no server that responds has partitions {}; one that is down may have a newer record':
+    '没有任何有响应的服务器持有分区 {0}；已停机的服务器可能有更新的记录',
   'another name for the space': '为空间另取的名称',
   'skip the grace period: the documents cannot be recovered': '跳过宽限期：文档无法恢复',
   'list the spaces and ranges that can be undeleted': '列出可以恢复的空间和范围',

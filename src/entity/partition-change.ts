@@ -1,5 +1,5 @@
 /** How a change of the partitions of a space is read from the space's record, and what it leaves there. Pure. */
-import type {PartitionId} from './ids.js'
+import type {DbId, PartitionId} from './ids.js'
 import type {Partition} from './partition.js'
 import {ownerOf, slotBounds, slotOf, slotsAt} from './slot.js'
 import type {PartitionChange, PartitionRule, Space} from './space.js'
@@ -39,6 +39,14 @@ export function withPartitions(space: Space, partitions: readonly Partition[], r
     partitions: ordered.map((partition, position) => ({...partition, partition_slot: bounds[position] ?? 0})),
     ...(rule === undefined ? {} : {partition_rule: {...rule, partitions: rule.ranges.length}}),
   }
+}
+
+/** The space in another db, which each of its partitions names too. */
+export function inDb(space: Space, db_id: DbId): Space {
+  const moved = (partitions: readonly Partition[]) => partitions.map((partition) => ({...partition, db_id}))
+  const change = partitionChangeUnderWay(space)
+  const changing = change && {partition_change: {...change, partitions: moved(change.partitions)}}
+  return {...space, db_id, partitions: moved(space.partitions), ...changing}
 }
 
 /**

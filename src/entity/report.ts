@@ -5,8 +5,8 @@
 import type {FieldSpec, IndexSpec} from './field.js'
 import type {NodeId, PartitionId} from './ids.js'
 import type {RequestRates} from './request-record.js'
-import type {PartitionRule, SpaceIdentity} from './space.js'
-import type {FailingCalls} from './symptoms.js'
+import type {PartitionRule, Space, SpaceIdentity} from './space.js'
+import type {FailingCalls, ServerSymptoms} from './symptoms.js'
 
 /** 0 unknown, 1 invalid, 2 closed, 3 readonly (follower), 4 readwrite (leader). */
 export const PartitionStatus = {unknown: 0, invalid: 1, closed: 2, readonly: 3, readwrite: 4} as const
@@ -160,6 +160,21 @@ export interface UnopenedReplica {
   readonly reason: string
   /** The server opens it only when it starts, and only if the metadata lists it there by then. */
   readonly needs_restart: boolean
+}
+
+/** The newest record of a space among a server's replicas of it, open or not. */
+export interface HeldSpace {
+  readonly space: Space
+  readonly partitionIds: readonly PartitionId[]
+}
+
+/** What a server tells of all its replicas. Vearch and earlier versions leave out what is optional. */
+export interface ReplicaReports {
+  readonly partitions: readonly PartitionInfo[]
+  readonly unopened?: readonly UnopenedReplica[]
+  readonly symptoms?: ServerSymptoms
+  /** The spaces that the caller did not name as known. */
+  readonly otherSpaces?: readonly HeldSpace[]
 }
 
 export interface SpaceInfo {

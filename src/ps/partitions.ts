@@ -12,10 +12,10 @@
  */
 
 import {availableParallelism} from 'node:os'
-import type {PartitionId} from '../entity/ids.js'
+import type {PartitionId, SpaceId} from '../entity/ids.js'
 import {getOrMake} from '../entity/maps.js'
 import {everyPartition} from '../entity/partition-change.js'
-import type {PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
+import type {HeldSpace, PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
 import {isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
 import {someAtOnce} from '../env/tasks/some-at-once.js'
@@ -30,7 +30,7 @@ import {invalidInfo} from './replica/partition-info.js'
 import type {PartitionHost} from './replica/partition-opening.js'
 import type {PartitionReplica} from './replica/partition-replica.js'
 import {type LifecycleListener, ReplicaLifecycle} from './replica/replica-lifecycle.js'
-import {ownedByAnother} from './replica/replica-owner.js'
+import {newestOwner, ownedByAnother} from './replica/replica-owner.js'
 import {removeReplica} from './replica/replica-removal.js'
 import {diskUsage} from './server/disk-usage.js'
 import {HeldIds} from './server/held-ids.js'
@@ -40,6 +40,8 @@ import {OwnFiles} from './server/own-files.js'
 export interface Orphan {
   readonly id: PartitionId
   readonly directory: string
+  /** Null if its files do not tell. */
+  readonly space: Space | null
 }
 
 export type PartitionListener = (partition: PartitionReplica) => void
@@ -81,7 +83,7 @@ export class Partitions {
       if (await files.isDiscarded()) await this.#finish(id, () => lifecycle.removeFiles())
       else if ((await files.readQuarantineNote()) !== null)
         await this.#finish(id, () => finishQuarantine(this.host, files))
-      else if (!listed.has(id)) orphans.push({id, directory: files.data})
+      else if (!listed.has(id)) orphans.push({id, directory: files.data, space: await newestOwner(files)})
     }
     this.#orphans = orphans
     for (const orphan of orphans) env.log.warn('ps.orphan', {partitionId: orphan.id, directory: orphan.directory})
@@ -129,6 +131,17 @@ export class Partitions {
   /** Partitions on disk that the metadata did not list for this node at its start. */
   orphans(): readonly Orphan[] {
     return this.#orphans
+  }
+
+  spacesOtherThan(known: ReadonlySet<SpaceId>): HeldSpace[] {
+    const held = new Map<string, HeldSpace>()
+    for (const {id, space} of [...this.#orphans, ...this.opened().filter(({stopped}) => !stopped)]) {
+      if (space === null || known.has(space.id)) continue
+      const key = `${space.id} ${space.uuid}`
+      const {space: seen = space, partitionIds = []} = held.get(key) ?? {}
+      held.set(key, {space: seen.version > space.version ? seen : space, partitionIds: [...partitionIds, id]})
+    }
+    return [...held.values()]
   }
 
   /** A deleted file of the server's WAL; null if none is missing. */

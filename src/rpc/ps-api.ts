@@ -19,21 +19,19 @@ import type {TextMatch, TextStatistics} from '../engine/text/text-score.js'
 import type {BackupStorage, PartitionSummary} from '../entity/backup.js'
 import type {Filter, StoredDocument} from '../entity/document.js'
 import type {IndexSpec} from '../entity/field.js'
-import type {NodeId, PartitionId} from '../entity/ids.js'
+import type {NodeId, PartitionId, SpaceId} from '../entity/ids.js'
 import type {PartitionRole} from '../entity/partition-change.js'
 import type {
   PartitionBytes,
-  PartitionInfo,
   QuarantinedData,
   QuarantinedReplica,
+  ReplicaReports,
   ServerStats,
-  UnopenedReplica,
 } from '../entity/report.js'
 import type {RequestRates, RequestRecord} from '../entity/request-record.js'
 import type {Space, SpaceConfig, SpaceIdentity} from '../entity/space.js'
 import type {StopSignal} from '../entity/stop-signal.js'
 import type {StoredFormats} from '../entity/stored-formats.js'
-import type {ServerSymptoms} from '../entity/symptoms.js'
 import type {LogLevel} from '../env/log.js'
 import type {NodePlace} from '../env/net/introduction.js'
 import type {LogFilter, LogPart, LogPosition} from '../env/process/log-lines.js'
@@ -172,13 +170,10 @@ export interface PsApi {
     request: {partitionId: PartitionId; space: Space; add: readonly IndexSpec[]; remove: readonly string[]}
     response: Empty
   }
-  /**
-   * All partitions of the node if `partitionIds` is empty; then `unopened` names the replicas on disk that are not open.
-   * It and `symptoms` are absent in answers of earlier versions.
-   */
+  /** With empty `partitionIds`, the answer has all partitions of the node, and its optional parts. */
   partitionInfo: {
-    request: {partitionIds: readonly PartitionId[]; detail: boolean; withSymptoms?: true}
-    response: {partitions: readonly PartitionInfo[]; unopened?: readonly UnopenedReplica[]; symptoms?: ServerSymptoms}
+    request: {partitionIds: readonly PartitionId[]; detail: boolean; withSymptoms?: true; knownSpaces?: SpaceId[]}
+    response: ReplicaReports
   }
   stats: {request: Empty; response: ServerStats}
   getEngineConfig: {request: {partitionId: PartitionId}; response: SpaceConfig}

@@ -371,7 +371,7 @@ describe('removing a partition', () => {
 it('data that the metadata does not list is kept and reported', async () => {
   const before = await nodeWith(5)
   const after = await Node.start(await before.killed(), [])
-  expect(after.partitions.orphans()).toEqual([{id: 1, directory: join(after.root, 'data/1')}])
+  expect(after.partitions.orphans()).toMatchObject([{id: 1, directory: join(after.root, 'data/1'), space: {id: 1}}])
   expect(after.partitions.ids()).toEqual([])
   expect(await after.partitions.unopened()).toMatchObject([
     {partition_id: 1, needs_restart: true, reason: expect.stringContaining('did not list it')},

@@ -12,7 +12,7 @@
  */
 import {setMaxListeners} from 'node:events'
 import type {LoadedConfig} from '../../config/loaded.js'
-import type {NodeId} from '../../entity/ids.js'
+import type {NodeId, SpaceId} from '../../entity/ids.js'
 import type {Server} from '../../entity/server.js'
 import type {Clock} from '../../env/clock.js'
 import type {PortState} from '../../env/net/port-state.js'
@@ -87,7 +87,7 @@ export interface SnapshotSources {
 const masterTimeoutFactor = 4
 
 /** The sources, with the abort signal and the timeout of each request to them. */
-type Asking = SnapshotSources & AskOptions
+type Asking = SnapshotSources & AskOptions & {readonly knownSpaces?: SpaceId[]}
 
 /** The ports for raft are unknown if only the record of its start names the server. */
 type ServerAddress = Pick<Server, 'ip' | 'rpc_port'> & Partial<Server>
@@ -112,7 +112,7 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
           masterReport(master.url, timedGet(attempt, master), sources.clock, isStoreUp),
         ),
       ),
-      askNodes(asking, metadata),
+      askNodes({...asking, knownSpaces: [...metadata.spaces.keys()]}, metadata),
       // The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd.
       askEachNode(asking, lastAddresses(metadata)),
       askRouters(asking, metadata),
@@ -329,18 +329,23 @@ function isImpostor(given: Answer<NodeReport> | undefined): boolean {
 
 async function askNode(asking: Asking, node: NodeId, server: ServerAddress): Promise<Answer<NodeReport>> {
   const {ip: host, rpc_port: port} = server
-  const {nodes, isAsked = () => true} = asking
+  const {nodes, knownSpaces, isAsked = () => true} = asking
   if (nodes === null || !isAsked(node))
     return unanswered('notAsked', 'not available in this mode', {from: 'node', node, question: 'partitionInfo'})
   const source: Source = {from: 'node', node, question: `partitionInfo at ${host}:${port}`}
   const place = {node, host, port}
   const report = async (call: {timeoutMs: number; signal: AbortSignal}): Promise<NodeReport> => {
-    const [{nodeId, cluster, aheadMs}, {partitions, unopened = [], symptoms}, stats] = await Promise.all([
+    const [{nodeId, cluster, aheadMs}, {unopened = [], ...replicas}, stats] = await Promise.all([
       nodes.call(place, 'ping', {}, call).then((pong) => ({...pong, aheadMs: aheadOf(pong, asking.clock)})),
-      nodes.call(place, 'partitionInfo', {partitionIds: [], detail: true, withSymptoms: true}, call),
+      nodes.call(
+        place,
+        'partitionInfo',
+        {partitionIds: [], detail: true, withSymptoms: true, ...(knownSpaces && {knownSpaces})},
+        call,
+      ),
       nodes.call(place, 'stats', {}, call).catch(() => null),
     ])
-    return {identity: {node: nodeId, cluster}, partitions, stats, aheadMs, unopened, ...(symptoms && {symptoms})}
+    return {identity: {node: nodeId, cluster}, ...replicas, stats, aheadMs, unopened}
   }
   const ask = (attempt: Asking) =>
     answer(attempt, source, (signal) => report({timeoutMs: attempt.nodeTimeoutMs, signal}))

@@ -1,25 +1,20 @@
 import type {NodeId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
-import type {PartitionInfo, ServerStats, UnopenedReplica, UnreachedServer} from '../../entity/report.js'
-import type {ServerSymptoms} from '../../entity/symptoms.js'
+import type {ReplicaReports, ServerStats, UnreachedServer} from '../../entity/report.js'
 import type {Expiry} from '../../env/net/certificate.js'
 import {objectsAmong} from '../session/loose-json.js'
 import type {Source} from './answer.js'
 
 /** The report of a partition server, received directly or through a master. */
-export interface NodeReport {
+export interface NodeReport extends ReplicaReports {
   /** Null if the report came through a master, because then the server's identity was not checked. */
   readonly identity: {readonly node: NodeId; readonly cluster: string} | null
-  readonly partitions: readonly PartitionInfo[]
   readonly stats: ServerStats | null
   /**
    * How far the server's wall clock was ahead of this machine's when it answered, in milliseconds. Null or absent if
    * unknown.
    */
   readonly aheadMs?: number | null
-  /** Replicas that are on the server's disk but not open. Absent if the server does not tell. */
-  readonly unopened?: readonly UnopenedReplica[]
-  readonly symptoms?: ServerSymptoms
 }
 
 /** The answer of a router about itself. A master tells the same, and more. */

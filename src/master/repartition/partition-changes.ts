@@ -23,6 +23,7 @@ import type {Deletions} from '../spaces/deleted/deletions.js'
 import {liveCandidates, newPartitions} from '../spaces/new-partitions.js'
 import type {AntiAffinity} from '../spaces/placement.js'
 import type {SpaceRemoval} from '../spaces/space-removal.js'
+import {tellPartitions} from '../spaces/tell-partitions.js'
 
 /** The name of the leader-elected task that carries out partition changes. */
 export const partitionChangesTask = 'partition_changes'
@@ -173,6 +174,8 @@ export class PartitionChanges {
       return {transaction, result: {changed: after, kept}}
     })
     log.info('master.range.dropped', {space: name, id: changed.id, range})
+    // Only a recovery from the servers needs this, so a slow one must not fail the request.
+    await tellPartitions(this.dependencies, changed, {...call, remainingMs: () => Math.min(1_000, call.remainingMs())})
     // What cannot be done now is done in the masters' rounds.
     await (isKept ? this.deletions.follow(kept, call) : this.removal.workOff(changed.id, call)).catch(() => {})
     return changed

@@ -71,7 +71,7 @@ export class Services {
       deletePartition: (request) => done(partitions.remove(request)),
       shelveReplica: (request) => done(partitions.shelve(request)),
       onFullDisks: async () => ({partitionIds: await onFullDisks(this.parts.env.disk, config.global)}),
-      partitionInfo: async ({partitionIds, detail, withSymptoms}) => {
+      partitionInfo: async ({partitionIds, detail, withSymptoms, knownSpaces}) => {
         if (partitionIds.length === 0 && detail) await partitions.maintenance.checkFiles()
         if (partitionIds.length > 0) return {partitions: partitions.info(partitionIds, detail)}
         const infos = partitions.info([], detail)
@@ -82,7 +82,8 @@ export class Services {
           repeated: partitions.maintenance.incidents.repeated(),
           scrubbed: partitions.maintenance.scrubber.faults(),
         }
-        return {partitions: infos.map((info) => this.#calls.withCalls(info)), unopened, symptoms}
+        const otherSpaces = knownSpaces === undefined ? [] : partitions.spacesOtherThan(new Set(knownSpaces))
+        return {partitions: infos.map((info) => this.#calls.withCalls(info)), unopened, symptoms, otherSpaces}
       },
       stats: async () => ({
         ...(await machine.read(ip)),

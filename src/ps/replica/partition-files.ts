@@ -1,7 +1,7 @@
 /**
  * The files of a partition on disk, including the small ones that record the state it was left in.
  *
- *     <root>/meta/<id>/meta.txt        the space, in Vearch's format, for people; the partition exists if this file exists
+ *     <root>/meta/<id>/meta.txt        the space, in Vearch's format, as last applied; the partition exists if this file exists
  *     <root>/meta/<id>/settings.json   settings that an operator made for this replica alone
  *     <root>/meta/<id>/discard         exists while the partition is being created or removed: its files do not count
  *     <root>/meta/<id>/joined.json     the replica change that added this replica, and its join point; absent if it is an original member

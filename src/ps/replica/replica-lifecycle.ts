@@ -268,6 +268,8 @@ export class ReplicaLifecycle {
       this.listedSpace = space
       await this.#reopen(() => true, 1)
       this.listener.begun()
+      // A replica that stayed open while the metadata lacked its space has to report its leader again.
+      if (this.#partition !== null) this.listener.leadershipChanged(this.#partition)
     }
   }
 

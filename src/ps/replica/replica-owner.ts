@@ -11,6 +11,12 @@ export async function storedOwner(files: PartitionFiles): Promise<Space | null> 
   return found?.image.space ?? files.readSpace()
 }
 
+/** Like `storedOwner`, but with the changes of the space since the last image, which `meta.txt` has. */
+export async function newestOwner(files: PartitionFiles): Promise<Space | null> {
+  const [owner, written] = await Promise.all([storedOwner(files), files.readSpace()])
+  return isSameOwner(owner, written) && (written?.version ?? 0) > (owner?.version ?? 0) ? written : owner
+}
+
 /** Whether both are known to be the same space, or neither is known. */
 export function isSameOwner(one: SpaceIdentity | null, other: SpaceIdentity | null): boolean {
   return one === null || other === null ? one === other : isSameSpace(one, other)

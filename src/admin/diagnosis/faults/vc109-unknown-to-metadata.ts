@@ -1,11 +1,13 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {addTo} from '../../../entity/maps.js'
+import {everyPartition} from '../../../entity/partition-change.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {firstExamples, texts} from '../../messages/message.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {isForgotten, olderMetadata} from '../../snapshot/older-metadata.js'
-import {isOnServer, lostSpaces, unrecordedPartitions} from '../../snapshot/replica-facts.js'
-import {doctorCheck, evidence, type Found, ofNode, recordEvidence} from '../finding.js'
+import {isOnServer, lostSpaces, metadataLoss, unrecordedPartitions} from '../../snapshot/replica-facts.js'
+import {type StoredSpace, storedSpaces} from '../../snapshot/stored-spaces.js'
+import {doctorCheck, evidence, type Found, keyEvidence, ofNode, ofSpace, recordEvidence} from '../finding.js'
 import {restoreFirst} from './vc146-lost-metadata.js'
 
 const say = texts({
@@ -13,6 +15,8 @@ const say = texts({
     '{count} {count|partition has|partitions have} no metadata record; clean_task would delete the data: {partitions}[ and {more} more][; `{action}` deleted the records at {at}]',
   'VC109.closed':
     'it keeps the data of {count} {count|partition|partitions} that no record names, closed: {examples}[ and {more} more]; if the metadata went back in time, restore a newer backup of it',
+  'VC109.space':
+    'servers have its data, but the metadata has no record of it[, nor of its db {db}][; {lacking|partition|partitions} {lacking} not found]',
 })
 
 /** The number of ids that the message names for each node; it also states their total. */
@@ -24,7 +28,7 @@ export const vc109 = doctorCheck({
   severity: 'critical',
   title: 'server has partitions that are not in the metadata',
   explanation:
-    'Vearch’s clean_task deletes the data of partitions without a record, immediately and on every server. If you need the data, restore the record (see VC105) before anyone runs clean_task. If they were lost when an older backup was restored, `vearchctl meta undo` undoes that on the machine where it was done.',
+    'Vearch’s clean_task deletes the data of partitions without a record, immediately and on every server. If you need the data, restore the record (see VC105) before anyone runs clean_task. A whole space can be recovered from its servers, with `vearchctl meta recover --as`. If they were lost when an older backup was restored, `vearchctl meta undo` undoes that on the machine where it was done.',
   needs: ['metadata', 'nodes'],
   isInHealth: false,
   check(snapshot) {
@@ -34,9 +38,10 @@ export const vc109 = doctorCheck({
       restoreFirst(snapshot) ?? (damaged === undefined ? null : shellCommand`vearchctl meta recover ${damaged.key}`)
     const isListed = (id: PartitionId) => partitions.get(id)?.listing != null
     const unknown = new Map<NodeId, PartitionId[]>()
-    const newer = new Set(olderMetadata(snapshot)?.partitions)
+    const spaces = forgottenSpaces(snapshot)
+    const newer = new Set([...(olderMetadata(snapshot)?.partitions ?? []), ...spaces.flatMap(partitionIdsOf)])
     for (const {id, replicas} of unrecordedPartitions(snapshot)) {
-      // That is VC153.
+      // That is VC153, or the finding about its space.
       if (newer.has(id)) continue
       for (const {node} of [...replicas.values()].filter((replica) => isOnServer(replica, snapshot))) {
         addTo(unknown, node, id)
@@ -57,11 +62,42 @@ export const vc109 = doctorCheck({
             : (first ?? (ids.every(isListed) ? 'vearchctl repair VC105' : `vearchctl partitions disk --node ${node}`)),
       }
     })
-    return [...open, ...(first === null ? closedReplicas(snapshot, newer) : [])]
+    return [
+      ...spaces.map((space) => spaceFinding(snapshot, space)),
+      ...open,
+      ...(first === null ? closedReplicas(snapshot, newer) : []),
+    ]
   },
 })
 
-/** A server that starts does not open what has no record. `explained` are the partitions of VC153. */
+const partitionIdsOf = ({space}: StoredSpace) => everyPartition(space).map(({id}) => id)
+
+/** The spaces that only servers know. If this machine has their records, VC146, VC153 or an undo is the better way back. */
+function forgottenSpaces(snapshot: ClusterSnapshot): StoredSpace[] {
+  const {partitions, former, deletions, metadata} = snapshot
+  const hasRestore = (metadataLoss(snapshot) ?? olderMetadata(snapshot)) !== null
+  const isLost = (id: PartitionId) =>
+    (!partitions.has(id) || isForgotten(partitions.get(id))) &&
+    !(hasRestore && former?.partitions.includes(id)) &&
+    !deletions?.has(metadata.keys.partition(id))
+  return storedSpaces(snapshot).filter((stored) => partitionIdsOf(stored).every(isLost))
+}
+
+function spaceFinding(snapshot: ClusterSnapshot, {space, lacking}: StoredSpace): Found {
+  const {keys, dbs} = snapshot.metadata
+  const [key, db] = [keys.space(space.db_id, space.id), dbs.get(space.db_id)?.value.name]
+  const recover = shellCommand`vearchctl meta recover ${key} --as ${`${db ?? 'DB'}/${space.name}`}`
+  return {
+    // Some of its partitions may be all that a server has kept of a space that was deleted while it was away.
+    severity: lacking.length === 0 ? 'critical' : 'warning',
+    subject: ofSpace(spaceName(snapshot, space)),
+    message: say('VC109.space', {db: db === undefined ? space.db_id : null, lacking}),
+    evidence: [keyEvidence(snapshot, key, {partitions: space.partitions.map(({id}) => id)})],
+    next: db === undefined ? `vearchctl db create DB; ${recover}` : recover,
+  }
+}
+
+/** A server that starts does not open what has no record. `explained` are the partitions of other findings. */
 function* closedReplicas({nodes, partitions}: ClusterSnapshot, explained: ReadonlySet<PartitionId>): Iterable<Found> {
   for (const [node, answer] of nodes) {
     const closed = answer.answered ? (answer.value.unopened ?? []).filter(({needs_restart}) => needs_restart) : []

@@ -22,7 +22,7 @@ export const vc146 = doctorCheck({
   severity: 'critical',
   title: 'the records of all spaces are lost',
   explanation:
-    'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.',
+    'Servers have data, but there is no record of any space, for example because the directory of the master was lost. Stop the partition servers, restore a backup of the metadata, and start them again. Without a backup, VC109 tells how to recover each space from its servers. Create no space before: a new partition could get the id of an old one. If the spaces were deleted on purpose, mute this finding.',
   needs: ['metadata', 'nodes'],
   *check(snapshot) {
     const loss = metadataLoss(snapshot)

@@ -14,7 +14,7 @@ export const vc153 = doctorCheck({
   severity: 'critical',
   title: 'the metadata is older than the servers',
   explanation:
-    'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.',
+    'Servers have documents in partitions that were created after the state that etcd has now. Stop the partition servers, restore newer records, and start them again. A machine on which commands ran before keeps a copy of the records, which the finding then names; otherwise use a newer backup, or recover each space as VC109 tells. Try it with --simulate first, because spaces that the file lacks lose their records. Do not run clean_task before: it deletes these partitions.',
   needs: ['metadata', 'nodes'],
   *check(snapshot) {
     const older = olderMetadata(snapshot)

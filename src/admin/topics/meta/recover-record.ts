@@ -30,9 +30,11 @@ export async function prepareRecovery(session: Session, word: string): Promise<P
   const fromHistory = await lastInHistory(session, meta, key, now).catch(tolerating('META_COMPACTED', null))
   const last = fromHistory ?? (await remembered(session, meta, key))
   if (last === null) {
-    throw new CodedError('NOT_FOUND', `no valid value of ${key} is known`, {
-      hint: 'search a backup: vearchctl meta get KEY --snapshot FILE; write it back with vearchctl meta put',
-    })
+    const hint =
+      meta.keys.parse(key).kind === 'space'
+        ? `to recover it from its servers: vearchctl meta recover ${shellWord(key)} --as DB/SPACE`
+        : 'search a backup: vearchctl meta get KEY --snapshot FILE; write it back with vearchctl meta put'
+    throw new CodedError('NOT_FOUND', `no valid value of ${key} is known`, {hint})
   }
   const change = {key, before: now, after: last.value}
   const {step, ...shown} = stepOf(meta, change)

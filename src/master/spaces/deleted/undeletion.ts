@@ -2,8 +2,7 @@
 import type {Db} from '../../../entity/db.js'
 import type {DeletionRecord} from '../../../entity/deletion.js'
 import {nameFault} from '../../../entity/names.js'
-import type {Partition} from '../../../entity/partition.js'
-import {everyPartition, partitionChangeUnderWay, withPartitions} from '../../../entity/partition-change.js'
+import {everyPartition, inDb, partitionChangeUnderWay, withPartitions} from '../../../entity/partition-change.js'
 import {inOrder, newRangesFault, rangeParts} from '../../../entity/partition-rule.js'
 import type {PartitionRange, Space} from '../../../entity/space.js'
 import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
@@ -103,12 +102,7 @@ export class Undeletion {
         'SPACE_EXIST',
         `db:[${dbName}] space:[${name}] already exists; undelete it under another name`,
       )
-    const inDb = (partitions: readonly Partition[]) => partitions.map((partition) => ({...partition, db_id}))
-    const change = partitionChangeUnderWay(was)
-    const space: Space = {
-      ...{...was, name, db_id, version: was.version + 1, partitions: inDb(was.partitions)},
-      ...(change === null ? {} : {partition_change: {...change, partitions: inDb(change.partitions)}}),
-    }
+    const space = {...inDb(was, db_id), name, version: was.version + 1}
     const names = aliases.map((alias) => alias.name)
     const {compare, then, taken} = await this.aliases.returning(names, db.value, space, call)
     const key = keys.space(db_id, space.id)
@@ -134,7 +128,7 @@ export class Undeletion {
     const newer = partitions.find((one) => parts.includes(one.name) && was.partitions.every(({id}) => id < one.id))
     if (newer !== undefined)
       throw cannotReturn(`the newer range [${newer.name}] has some of its dates; drop that first`)
-    const returned = was.partitions.map((partition) => ({...partition, db_id: stored.value.db_id}))
+    const returned = inDb(was, stored.value.db_id).partitions
     const space = {
       ...withPartitions(stored.value, [...partitions, ...returned], {...rule, ranges}),
       version: version + 1,

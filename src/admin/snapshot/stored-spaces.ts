@@ -1,0 +1,37 @@
+/** The spaces that the metadata lacks, as their servers have stored them. */
+import type {PartitionId} from '../../entity/ids.js'
+import {groupBy} from '../../entity/maps.js'
+import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
+import type {PendingPartition} from '../../entity/removal.js'
+import {isSameSpace, type Space} from '../../entity/space.js'
+import type {ClusterSnapshot} from './cluster-snapshot.js'
+
+export interface StoredSpace {
+  /** The newest record that a server has. */
+  readonly space: Space
+  /** Its partitions that none of their servers has reported. */
+  readonly lacking: readonly PartitionId[]
+  /** The partitions that it has replaced or dropped, and servers still have. A removal puts them into quarantine. */
+  readonly former: readonly PendingPartition[]
+}
+
+export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpace[] {
+  const reports = [...nodes].flatMap(([node, answer]) =>
+    answer.answered ? (answer.value.otherSpaces ?? []).map((held) => ({node, ...held})) : [],
+  )
+  return [...groupBy(reports, ({space}) => space.id).values()].map((copies) => {
+    const {space} = copies.reduce((one, other) => (other.space.version > one.space.version ? other : one))
+    // A partition that a change is making stores a record that lists it already.
+    const made = new Set(partitionChangeUnderWay(space)?.partitions.map(({id}) => id))
+    const partitions = space.partitions.filter(({id}) => !made.has(id))
+    const own = copies.filter((copy) => isSameSpace(copy.space, space))
+    const holders = (id: PartitionId) => own.flatMap(({node, partitionIds}) => (partitionIds.includes(id) ? node : []))
+    // Servers are not told when a change is undone, after which its partitions are gone.
+    const needed = space.partition_change?.state === 'undoing' ? partitions : everyPartition({...space, partitions})
+    const lacking = needed.filter(({id, replicas}) => !holders(id).some((node) => replicas?.includes(node)))
+    const listed = new Set(everyPartition(space).map(({id}) => id))
+    const unlisted = new Set(own.flatMap(({partitionIds}) => partitionIds).filter((id) => !listed.has(id)))
+    const former = [...unlisted].map((partition) => ({partition, nodes: holders(partition), unused: true as const}))
+    return {space: {...space, partitions}, lacking: lacking.map(({id}) => id), former}
+  })
+}

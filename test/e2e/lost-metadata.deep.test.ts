@@ -1,0 +1,107 @@
+/** The metadata is lost without a backup or a copy, and the spaces come back from their servers. */
+import {cp, mkdtemp, rm} from 'node:fs/promises'
+import {dirname, join} from 'node:path'
+import {afterAll, beforeAll, expect, it} from 'vitest'
+import type {Space} from '../../src/entity/space.js'
+import {TestCluster} from '../harness/cluster.js'
+import {runCli} from '../harness/run-cli.js'
+import {until} from '../harness/until.js'
+import {missingIn} from '../harness/writer.js'
+
+let cluster: TestCluster
+beforeAll(async () => {
+  cluster = await TestCluster.start({ps: 3, embedded: true, global: 'limited_replica_num = false'})
+})
+afterAll(() => cluster?.stop())
+
+/** Each command runs as on a new machine, which has no copy of the metadata. */
+async function run(...words: string[]) {
+  const environment = {XDG_STATE_HOME: await mkdtemp(join(cluster.directory, 'state-'))}
+  const {code, stdout, stderr} = await runCli([...words, '--conf', cluster.conf], {environment})
+  return {code, text: stdout + stderr}
+}
+async function change(...words: string[]) {
+  const {code, text} = await run(...words, '--yes')
+  expect(code, text).toBe(0)
+}
+const recover = (key: string, name: string) => run('meta', 'recover', key, '--as', name, '--yes')
+const advice = async () => (await run('doctor', 'VC109')).text.match(/meta recover \S+ --as \S+/g) ?? []
+
+const at = (space_name: string) => ({db_name: 'web', space_name})
+const ids = Array.from({length: 40}, (_, number) => `d${number}`)
+const fields = [
+  {name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}},
+  {name: 'day', type: 'date'},
+]
+const write = (name: string, some: readonly string[], more = {}) =>
+  cluster.ask('POST', '/document/upsert', {
+    ...at(name),
+    documents: some.map((_id) => ({_id, v: [1, 2], day: '2025-05-05', ...more})),
+  })
+
+async function filled(name: string, more: object): Promise<Space> {
+  const space = await cluster.ask<Space>('POST', '/dbs/web/spaces?timeout=30000', {name, fields, ...more})
+  await write(name, ids)
+  return space
+}
+async function serves(name: string, more = {}) {
+  await until(`${name} has its documents`, async () => (await missingIn(cluster, at(name), ids)).length === 0)
+  await until(`${name} takes writes`, () => write(name, ids, more).then(Boolean, () => false))
+}
+async function withoutMaster(work: (data: string) => Promise<unknown>) {
+  await cluster.masters[0]?.process.end()
+  await work(join(dirname(cluster.conf), 'data'))
+  cluster.masters[0]?.process.start()
+  await cluster.masters[0]?.process.whenReady()
+}
+const isWell = () =>
+  expect.poll(async () => (await run('health', '--explain')).text, {timeout: 30_000, interval: 500}).toMatch(/^OK$/m)
+
+it('after all of it is lost, each space returns as its last change left it', async () => {
+  await cluster.ask('POST', '/dbs/web')
+  const alone = await filled('alone', {partition_num: 3, replica_num: 1})
+  const moved = await filled('changed', {partition_num: 1, replica_num: 2})
+  const ranges = ['2020', '2030'].map((year) => ({name: `to${year}`, value: `${year}-01-01`}))
+  await filled('days', {partition_num: 1, replica_num: 3, partition_rule: {type: 'RANGE', field: 'day', ranges}})
+  await change('partitions', 'move', `${moved.partitions[0]?.id}`, '--from', `${moved.partitions[0]?.replicas?.[0]}`)
+  await change('space', 'fields', 'add', 'web/changed', 'price', 'integer')
+  await change('space', 'ranges', 'drop', 'web/days', 'to2020', '--purge')
+  // The crash comes before the replaced partition is removed.
+  await change('space', 'partitions', 'set', 'web/changed', '2')
+
+  const [late, ...others] = cluster.servers
+  await Promise.all(cluster.servers.map(({process}) => process.end('SIGKILL')))
+  await cluster.routers[0]?.process.end()
+  await withoutMaster((data) => rm(data, {recursive: true}))
+  for (const {process} of [...others, ...cluster.routers]) process.start()
+  await until('doctor names the spaces', async () => (await advice()).length === 3)
+  await Promise.all([...others, ...cluster.routers].map(({process}) => process.whenReady()))
+
+  const key = `space/${alone.db_id}/${alone.id}`
+  expect(await recover(key, 'web/alone')).toMatchObject({text: expect.stringContaining('vearchctl db create web')})
+  await change('db', 'create', 'web')
+  expect((await recover(key, 'web/alone')).text).toMatch(/no server that responds has partitions \d;.*--force=down/s)
+  late?.process.start()
+  await late?.process.whenReady()
+  for (const command of await advice()) await change(...command.replace('DB/', 'web/').split(' '))
+  for (const name of ['alone', 'days']) await serves(name)
+  await serves('changed', {price: 3})
+  await isWell()
+  expect([await advice(), (await recover(key, 'web/again')).code]).toEqual([[], 3])
+  expect((await run('partitions', 'verify', '--deep')).code).toBe(0)
+  expect((await run('space', 'config', 'get', 'web/alone')).code).toBe(0)
+})
+
+it('after it went back in time, a newer space returns without a restart, and beside one of its name', async () => {
+  const older = join(cluster.directory, 'older')
+  await withoutMaster((data) => cp(data, older, {recursive: true}))
+  await isWell()
+  const {db_id, id} = await filled('newer', {partition_num: 2, replica_num: 3})
+  await withoutMaster((data) => rm(data, {recursive: true}).then(() => cp(older, data, {recursive: true})))
+  await until('doctor names it', async () => (await advice()).join().endsWith('--as web/newer'))
+  await cluster.ask('POST', '/dbs/web/spaces?timeout=30000', {name: 'newer', fields, partition_num: 1, replica_num: 1})
+  expect((await recover(`space/${db_id}/${id}`, 'web/newer')).text).toContain('space web/newer already exists')
+  expect((await recover(`space/${db_id}/${id}`, 'web/former')).code).toBe(0)
+  await serves('former')
+  await isWell()
+})
