@@ -218,7 +218,8 @@ export const commandsChinese = {
   'cannot read {}: {}': '无法读取 {0}：{1}',
   'file {} does not exist': '文件 {0} 不存在',
   '{} is not a time': '{0} 不是时间',
-  'examples: 2h-ago, 14:02, 2026-08-01T14:02': '例如：2h-ago, 14:02, 2026-08-01T14:02',
+  'examples: 2h-ago, 14:02, 2026-08-01T14:02, 2026-08-01T14:02+08:00':
+    '例如：2h-ago, 14:02, 2026-08-01T14:02, 2026-08-01T14:02+08:00',
   '{} is ambiguous: {}': '{0} 有多种可能：{1}',
   'write it as DB/SPACE': '写法：DB/SPACE',
   '--{} {} is not a size': '--{0} {1} 不是大小',

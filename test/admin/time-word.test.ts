@@ -19,6 +19,10 @@ describe('timeNamed', () => {
     ['2026-08-01', new Date(2026, 7, 1).getTime()],
     ['2026-08-01T14:02', new Date(2026, 7, 1, 14, 2).getTime()],
     ['2026-08-01T14:02:30Z', Date.UTC(2026, 7, 1, 14, 2, 30)],
+    ['2026-08-01 14:02:30 UTC', Date.UTC(2026, 7, 1, 14, 2, 30)],
+    ['2026-08-01T14:02:30.5+08:00', Date.UTC(2026, 7, 1, 6, 2, 30, 500)],
+    ['2026-08-01 14:02 -0500', Date.UTC(2026, 7, 1, 19, 2)],
+    ['2028-02-29', new Date(2028, 1, 29).getTime()],
   ])('accepts %s', (word, ms) => {
     expect(timeNamed(word, now)).toBe(ms)
   })
@@ -28,6 +32,11 @@ describe('timeNamed', () => {
     (word) => {
       expect(timeNamed(word, now)).toBeNull()
     },
+  )
+
+  test.each(['2026-02-29', '2026-04-31T10:00:00Z', '2026-08-01 14:02:30 CST', '1969-01-01', '99999999999d-ago'])(
+    'does not make another time of %j',
+    (word) => expect(timeNamed(word, now)).toBeNull(),
   )
 })
 
