@@ -14,6 +14,7 @@ import {taskProgress} from '../../src/cli/output/task-progress.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
+import {isoTime} from '../../src/entity/date.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {isBeingCreated} from '../../src/entity/space.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -77,6 +78,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     if (tasks.length === 0 && refusals.length > 0) throw refusals[0]
     const plan = {...requestPlan([...first, ...tasks.map(({request}) => request)]), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
+      if (at !== undefined) notify(this.words.translate(sentence`restoring to ${isoTime(at)}`))
       await sendRequests(this.session, writer, first)
       const rows: BackupTaskRow[] = []
       for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))

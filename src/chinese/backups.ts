@@ -43,11 +43,16 @@ export const backupsChinese = {
   'the state of the scheduled backups of space {db}/{space}, written by a master':
     '空间 {db}/{space} 定时备份的状态，由 master 写入',
   'scheduled backups are late or damaged': '定时备份延误或已损坏',
-  'The space has a schedule, but its newest backup is too old, has failed or does not verify, or its log is not shipped. A restore would lose more than the schedule allows. The masters keep trying; check that every master and partition server can write to the storage.':
-    '该空间有备份计划，但最新的备份过旧、失败或未通过校验，或者日志没有归档。此时恢复所丢失的数据会超出计划允许的范围。master 会持续重试；请检查每个 master 和分区服务器能否写入该存储。',
+  'The space has a schedule, but its newest backup is too old, has failed, has vanished or does not verify, or its log is not shipped. A restore would lose more than the schedule allows. The masters keep trying; check that every master and partition server can write to the storage.':
+    '该空间有备份计划，但最新的备份过旧、失败、已消失或未通过校验，或者日志没有归档。此时恢复所丢失的数据会超出计划允许的范围。master 会持续重试；请检查每个 master 和分区服务器能否写入该存储。',
   'its newest backup does not verify: {damage}': '其最新的备份未通过校验：{damage}',
   'its last scheduled backup, or the deletion of expired ones, has failed: {error}':
     '其最近一次定时备份或过期备份的删除失败：{error}',
+  'its backup {version} has vanished from {place}, maybe with earlier ones and the log: is the storage mounted? A new backup is there now':
+    '其备份 {version} 已从 {place} 消失，更早的备份和日志可能也已消失：存储是否已挂载？现在那里有一个新备份',
+  'restoring to {}': '恢复到 {0}',
+  'the shipped log is damaged: choose an earlier --at, or leave it out':
+    '归档的日志已损坏：请选择更早的 --at，或省略它',
   'its schedule has made no backup since {at}': '其备份计划自 {at} 起没有产生备份',
   'its log has not been shipped since {at}[: {error}]': '其日志自 {at} 起没有归档[：{error}]',
 }

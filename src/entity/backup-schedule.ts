@@ -28,7 +28,9 @@ export interface ScheduledBackups extends Omit<BackupSchedule, 'storage'> {
   /** Since when the space is backed up to this place. */
   readonly since: number
   /** The newest backup that was verified, and the run of the log during which it began. */
-  readonly newest?: {readonly version_id: string; readonly began: number; readonly log_run: number | null}
+  readonly newest?: {readonly version_id: string; readonly began: number; readonly log_run: number | null} | undefined
+  /** A backup that vanished without being deleted by the masters, and when they noticed. */
+  readonly lost?: {readonly version_id: string; readonly at: number}
   /** Why the last backup, or the removal of expired ones, failed. */
   readonly error?: string | undefined
   /** What is wrong with the last backup that was completed. */
@@ -38,11 +40,13 @@ export interface ScheduledBackups extends Omit<BackupSchedule, 'storage'> {
   readonly log_error?: string | undefined
 }
 
-export const backupFaultKinds = ['damaged', 'failed', 'old', 'log'] as const
+export const backupFaultKinds = ['damaged', 'failed', 'old', 'log', 'lost'] as const
 export type BackupFaultKind = (typeof backupFaultKinds)[number]
 
 /** The time that a backup or a shipment may be late in any case. */
 const graceSeconds = 300
+/** How long a lost backup counts as a fault. */
+const lostSeconds = 86_400
 
 export function scheduleFaults(state: ScheduledBackups, now: number): BackupFaultKind[] {
   const {since, newest, every_seconds: every, log_seconds: logEvery, log_until: until = since} = state
@@ -51,6 +55,7 @@ export function scheduleFaults(state: ScheduledBackups, now: number): BackupFaul
     failed: state.error !== undefined,
     old: now - (newest?.began ?? since) > 1.5 * every + graceSeconds,
     log: logEvery > 0 && now - until > logEvery + graceSeconds,
+    lost: state.lost !== undefined && now - state.lost.at < lostSeconds,
   }
   return backupFaultKinds.filter((kind) => has[kind])
 }

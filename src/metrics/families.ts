@@ -136,7 +136,7 @@ export const families = {
   },
   vearch_backup_fault: {
     type: 'gauge',
-    help: '1 if the scheduled backups of a space have the fault, otherwise 0: damaged, failed, old, or log if that is not shipped.',
+    help: '1 if the scheduled backups of a space have the fault, otherwise 0: damaged, failed, old, lost, or log if that is not shipped.',
     labels: ['db', 'space', 'fault'],
   },
   vearch_replica_change_step_age_seconds: {

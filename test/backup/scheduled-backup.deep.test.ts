@@ -303,6 +303,30 @@ test('the backups and the log of a deleted space do not expire with those of a n
   ])
 })
 
+test('a newest backup that is gone is made again, and reported unless it was deleted on purpose', async () => {
+  const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
+  await cluster.ask('POST', '/dbs/db/spaces', {name: 'gone', partition_num: 1, replica_num: 3, fields})
+  const place = join(home, 'mount')
+  let keep = 1
+  /** Another retention starts the schedule anew, which looks for the newest backup at once. */
+  const newestAfter = async (former: unknown) => {
+    await cli('backup', 'schedule', 'db/gone', '--to', place, '--no-log', `--keep=${++keep}d`)
+    const newest = async () => (await cli('backup', 'schedule', 'db/gone')).body.data?.[0]?.newest ?? former
+    await until('there is a new backup', async () => (await newest()) !== former)
+    return String(await newest())
+  }
+  const findings = async () => (await runCli(['doctor', 'VC175', '--conf', cluster.conf])).stdout.replace(/\s+/g, ' ')
+  const first = await newestAfter(null)
+  expect((await cli('backup', 'delete', 'db/gone', first, '--from', place)).code).toBe(0)
+  const second = await newestAfter(first)
+  expect(await findings()).not.toContain('has vanished')
+  await rm(place, {recursive: true})
+  await newestAfter(second)
+  await until('doctor reports the loss', async () => (await findings()).includes('has vanished'))
+  expect(await findings()).toContain(`its backup ${second} has vanished`)
+  await cli('space', 'delete', 'db/gone', '--purge')
+})
+
 test('a renamed space keeps its schedule, and a shorter retention is a destructive change', async () => {
   const place = join(home, 'again')
   await cluster.ask('PUT', '/dbs/db/spaces/again', {name: 'renamed'})

@@ -1,5 +1,6 @@
 /** Chooses the backup and the part of the shipped log that give a space as it was at a second. */
 import type {SpaceBackup} from '../../entity/backup.js'
+import {isSameSpace} from '../../entity/space.js'
 import {paramError, tolerating} from '../../errors/coded-error.js'
 import {backupNames, readListedBackup} from '../backup-catalogue.js'
 import type {BackedUpSpace} from '../backup-layout.js'
@@ -37,10 +38,12 @@ export async function restorePoint(
   const backup = backups.findLast((one) => periodsOf(one).some(([from, to]) => from <= at && at <= to))
   const run = backup && runContinuing(backup, runs)
   if (backup !== undefined && run !== undefined) return {backup, run}
-  const bounds = backups.flatMap(periodsOf).flat()
+  const earlier = backups.findLast(({ended}) => ended <= at * 1_000)
+  // A later space of the same name has other documents.
+  const own = backups.filter(({space}) => isSameSpace(space, (earlier ?? {space}).space))
+  const bounds = own.flatMap(periodsOf).flat()
   const nearest = [Math.max(...bounds.filter((one) => one < at)), Math.min(...bounds.filter((one) => one > at))]
   const possible = nearest.filter(Number.isFinite).map(secondText).join(' or ')
-  const earlier = backups.findLast(({ended}) => ended <= at * 1_000)
   throw paramError(
     `${store.place} cannot restore db:[${space.db}] space:[${space.space}] of cluster ${space.cluster} as it was at ${secondText(at)}: ${obstacle(earlier, runs, at)}${possible === '' ? '' : `; the nearest time that it can restore is ${possible}`}`,
   )
@@ -49,7 +52,8 @@ export async function restorePoint(
 function obstacle(backup: SpaceBackup | undefined, runs: readonly LogRun[], at: number): string {
   if (backup === undefined) return 'no backup was complete by then'
   const run = runContinuing(backup, runs)
-  if (run === undefined) return `it has no log that continues backup ${backup.version_id}; a schedule ships the log`
+  if (run === undefined)
+    return `it has no log that continues backup ${backup.version_id}; the log has expired, or no schedule has shipped it`
   if (at <= shippedUntil(run))
     return 'a leader changed or the log was shipped late, so the times of the writes around then are not known'
   return run.ended === undefined ? 'the log is not shipped that far' : `the log ends earlier, because ${run.ended}`

@@ -2,7 +2,7 @@
  * Carries out the schedule of one space. Its log is shipped; a backup is made when the interval has passed, or when a new run of
  * the log needs one; it is verified; and only then are expired backups removed.
  */
-import {backupFaults, backupNames, readListedBackup} from '../../backup/backup-catalogue.js'
+import {backupFaults, backupNames, damageOnly, readBackup, readListedBackup} from '../../backup/backup-catalogue.js'
 import {type BackedUpSpace, versionsOf} from '../../backup/backup-layout.js'
 import {shippedUntil} from '../../backup/log/log-index.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
@@ -34,6 +34,8 @@ const suffix = '-auto'
 /** A client may give its own backup that suffix too. */
 const scheduledVersion = new RegExp(`^\\d{14}${suffix}$`)
 const pollMs = 500
+/** How often the newest backup is looked for. */
+const lookSeconds = 60
 /** The pause after a failed backup doubles up to this, or up to the interval if that is shorter. */
 const retrySecondsMax = 3_600
 
@@ -46,6 +48,9 @@ export class ScheduledSpace {
   readonly #loops: Promise<unknown>
   /** The id of the log's run; null while none is known. */
   #run: number | null = null
+  #lookedAt = Number.NEGATIVE_INFINITY
+  /** The version that was the newest until it was not found. */
+  #missing: string | null = null
 
   constructor(
     private readonly parts: SchedulerParts,
@@ -92,19 +97,44 @@ export class ScheduledSpace {
   async #keepBackingUp(call: Call): Promise<void> {
     const {every_seconds: every} = this.schedule
     for (let pauseSeconds = 1; ; await this.parts.env.clock.sleep(pauseSeconds * 1_000, call.signal)) {
-      const {newest, error, damage} = this.state
-      const isContinued = this.#run === null || this.#run === newest?.log_run
-      if (newest && this.#now < newest.began + every && isContinued && (error ?? damage) === undefined) continue
+      if (this.#isBackupDue() || this.#now >= this.#lookedAt + lookSeconds) await this.#lookForNewest()
+      if (!this.#isBackupDue()) continue
       try {
         await this.parts.running.run(() => this.#backUp(call), call.signal)
+        await this.#noteLoss(call)
         if (this.state.damage === undefined) await this.#expire(call).catch(tolerating('GUARD_FAILED', null))
         this.state = {...this.state, error: undefined}
       } catch (thrown) {
-        this.state = {...this.state, error: this.#noted(thrown, error)}
+        this.state = {...this.state, error: this.#noted(thrown, this.state.error)}
       }
       const isDone = (this.state.error ?? this.state.damage) === undefined
       pauseSeconds = isDone ? 1 : Math.min(Math.max(15, pauseSeconds * 2), every, retrySecondsMax)
     }
+  }
+
+  #isBackupDue(): boolean {
+    const {newest, error, damage} = this.state
+    if (newest === undefined || (error ?? damage) !== undefined) return true
+    return this.#now >= newest.began + this.schedule.every_seconds || (this.#run ?? newest.log_run) !== newest.log_run
+  }
+
+  /** Forgets the newest backup if it is gone. A storage that fails shows in the next shipment or backup. */
+  async #lookForNewest(): Promise<void> {
+    const version = this.state.newest?.version_id
+    this.#lookedAt = this.#now
+    if (version === undefined || !isAllowed(this.schedule.storage, this.parts.allowed)) return
+    if ((await readBackup(this.#store, {...this.#source, version}).catch(() => {})) !== null) return
+    this.#missing = version
+    this.state = {...this.state, newest: undefined}
+  }
+
+  /** The masters forget a backup that they delete. That has ended by now, because a backup and a deletion exclude each other. */
+  async #noteLoss(call: Call): Promise<void> {
+    const version_id = this.#missing
+    if (version_id === null) return
+    const {status} = await this.parts.backups.progress(this.#source.db, this.#source.space, version_id, call)
+    if (status === 'completed') this.state = {...this.state, lost: {version_id, at: this.#now}}
+    this.#missing = null
   }
 
   async #backUp(call: Call): Promise<void> {
@@ -118,7 +148,10 @@ export class ScheduledSpace {
     await backups.begin(name.db, name.space, bytesPerSecond ? {...request, bytesPerSecond} : request, call)
     for (;;) {
       await env.clock.sleep(pollMs, call.signal)
-      const {status, error = `backup ${version} is gone`} = await backups.progress(name.db, name.space, version, call)
+      const progress = await backups.progress(name.db, name.space, version, call)
+      const {status, waits_for, error = `backup ${version} is gone`} = progress
+      // The reason for the last failure must not hide what holds up this attempt.
+      if (waits_for && this.state.error) this.state = {...this.state, error: `the next attempt waits: ${waits_for}`}
       if (status === 'completed') break
       if (status !== 'running') throw new CodedError('INTERNAL_ERROR', error)
     }
@@ -140,7 +173,9 @@ export class ScheduledSpace {
     let oldest: SpaceBackup | null = null
     const own = new Set(names)
     for (const name of names.filter(({version}) => version <= (this.state.newest?.version_id ?? ''))) {
-      const backup = await readListedBackup(this.#store, name)
+      const backup = await readListedBackup(this.#store, name).catch(damageOnly)
+      if (backup instanceof CodedError)
+        throw new CodedError('DATA_CORRUPT', `${backup.detail}; repair or delete that backup`)
       if (backup === null) continue
       // The backups of an earlier space of this name stay.
       if (!isSameSpace(backup.space, this.space)) own.delete(name)

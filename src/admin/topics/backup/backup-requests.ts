@@ -159,6 +159,8 @@ export async function carryOutTask(
 function restoreRemedy(error: string) {
   if (error.startsWith('master_ps_not_enough_select'))
     return {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`}
+  if (error.includes('data_corrupt') && error.includes('/_log/'))
+    return {hint: sentence`the shipped log is damaged: choose an earlier --at, or leave it out`}
   const hint = sentence`vearchctl backup verify --from … tells which versions are whole; name one with --backup-version`
   return error.includes('data_corrupt') ? {hint} : {}
 }
