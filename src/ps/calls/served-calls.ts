@@ -18,20 +18,8 @@ import {CallFailures} from './failing-calls.js'
 
 const drainPollMs = 10
 
-type RecordedMethod =
-  | 'upsert'
-  | 'delete'
-  | 'deleteByFilter'
-  | 'upsertKeeping'
-  | 'updateByFilter'
-  | 'count'
-  | 'sorted'
-  | 'get'
-  | 'getByDocid'
-  | 'query'
-  | 'scroll'
-  | 'search'
-  | 'searchText'
+/** The calls that name one partition. */
+type PartitionMethod = {[M in PsMethod]: PsRequest<M> extends {partitionId: PartitionId} ? M : never}[PsMethod]
 
 type CallTasks<M extends PsMethod> = {
   readonly [Method in M]: (request: PsRequest<Method>, signal: AbortSignal) => Promise<PsResponse<Method>>
@@ -73,7 +61,7 @@ export class ServedCalls {
   }
 
   /** As `serve`, for calls of clients, which operators can see and cancel. */
-  record<M extends RecordedMethod>(
+  record<M extends PartitionMethod>(
     method: M,
     kind: 'read' | 'write',
     task: (request: PsRequest<M>, signal: StopSignal, running: RunningRequest) => Promise<PsResponse<M>>,
