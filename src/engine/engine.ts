@@ -146,8 +146,6 @@ export interface EngineStatus {
    */
   readonly indexes: Readonly<Record<string, {readonly state: 'BUILDING' | 'READY' | 'FAILED'; readonly note?: string}>>
   readonly bytesOnDisk: number
-  /** Rows of deleted and replaced documents, which take space until their segment is merged. */
-  readonly obsolete: number
   /** Whether an index was added or changed, and some segments do not have it yet. */
   readonly isOutdated: boolean
 }

@@ -205,7 +205,6 @@ export class ModelEngine implements ReplicaEngine {
       indexes: indexStates(this.space, this.#isBuilding, null),
       bytesOnDisk: documents * 100,
       isOutdated: false,
-      obsolete: 0,
     }
   }
 

@@ -3,7 +3,7 @@ import {describe, expect, it} from 'vitest'
 import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import {type Partition, ReplicaState} from '../../src/entity/partition.js'
 import {systemNetwork} from '../../src/env/net/network.js'
-import {checkpointReason, isWorthFreeing} from '../../src/ps/checkpoint/checkpoint-policy.js'
+import {isCheckpointDue, isWorthFreeing} from '../../src/ps/checkpoint/checkpoint-policy.js'
 import {type LogFigures, releaseIndex} from '../../src/ps/checkpoint/log-release.js'
 import {replicaStates} from '../../src/ps/replica/replica-report.js'
 import {mustAnnounce} from '../../src/ps/server/leader-announcer.js'
@@ -20,24 +20,24 @@ const mib = 1024 * 1024
 
 describe('whether a checkpoint is due', () => {
   const quiet = {changedBytes: 0, changedEntries: 0, changedDocuments: 0, sinceLastMs: 0, intervalMs: 600_000}
-  const rows: readonly [string, Partial<typeof quiet>, string | null][] = [
-    ['no: nothing has changed, however long ago the last one was', {sinceLastMs: 10 ** 9}, null],
+  const rows: readonly [string, Partial<typeof quiet>, boolean][] = [
+    ['no: nothing has changed, however long ago the last one was', {sinceLastMs: 10 ** 9}, false],
     [
       'no: little has changed, and the interval has not passed',
       {changedEntries: 5, changedBytes: mib, sinceLastMs: 1000},
-      null,
+      false,
     ],
     [
       'yes: little has changed, but the interval has passed',
       {changedEntries: 1, changedBytes: 10, sinceLastMs: 600_000},
-      'interval has passed',
+      true,
     ],
-    ['no: the log has grown by 64 MiB', {changedEntries: 9, changedBytes: 64 * mib}, null],
-    ['yes: the log has grown by more than 64 MiB', {changedEntries: 9, changedBytes: 64 * mib + 1}, 'log has grown'],
-    ['yes: many small documents were written', {changedEntries: 9, changedDocuments: 100_001}, 'log has grown'],
+    ['no: the log has grown by 64 MiB', {changedEntries: 9, changedBytes: 64 * mib}, false],
+    ['yes: the log has grown by more than 64 MiB', {changedEntries: 9, changedBytes: 64 * mib + 1}, true],
+    ['yes: many small documents were written', {changedEntries: 9, changedDocuments: 100_001}, true],
   ]
-  it.each(rows)('%s', (_, figures, reason) => {
-    expect(checkpointReason({...quiet, ...figures})).toBe(reason)
+  it.each(rows)('%s', (_, figures, isDue) => {
+    expect(isCheckpointDue({...quiet, ...figures})).toBe(isDue)
   })
 })
 

@@ -22,7 +22,6 @@ export function engineStatus(
     indexStatus: isBuilding ? 1 : indexed > 0 ? 2 : 0,
     indexes: indexStates(space, isBuilding || isOutdated, fault),
     bytesOnDisk: sum(({bytes}) => bytes),
-    obsolete: sum(({deletes}) => deletes.count),
     isOutdated,
   }
 }

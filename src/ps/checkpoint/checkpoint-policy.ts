@@ -21,12 +21,10 @@ export interface CheckpointFigures {
   readonly intervalMs: number
 }
 
-export type CheckpointReason = 'log has grown' | 'interval has passed'
-
-export function checkpointReason(figures: CheckpointFigures): CheckpointReason | null {
-  if (figures.changedEntries === 0) return null
-  if (figures.changedBytes > replayBytesMax || figures.changedDocuments > replayDocumentsMax) return 'log has grown'
-  return figures.sinceLastMs >= figures.intervalMs ? 'interval has passed' : null
+export function isCheckpointDue(figures: CheckpointFigures): boolean {
+  if (figures.changedEntries === 0) return false
+  if (figures.changedBytes > replayBytesMax || figures.changedDocuments > replayDocumentsMax) return true
+  return figures.sinceLastMs >= figures.intervalMs
 }
 
 const obsoleteBytesMin = 64 * 1024

@@ -18,7 +18,7 @@ import type {AppliedState} from '../../raftstore/state-machine.js'
 import {SyncFailed} from '../../raftstore/wal/segment.js'
 import {Upkeep} from '../replica/upkeep.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
-import {checkpointReason, isWorthFreeing, replayBytesMax} from './checkpoint-policy.js'
+import {isCheckpointDue, isWorthFreeing, replayBytesMax} from './checkpoint-policy.js'
 import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 
 const checkpointsKept = 2
@@ -136,14 +136,14 @@ export class PartitionCheckpointing {
     const {changedIndex} = state
     const nowMs = env.clock.nowMs()
     if (isPinning) return this.#inTurn(() => this.#unpin())
-    const reason = checkpointReason({
+    const isDue = isCheckpointDue({
       changedBytes: state.appliedBytes - this.#last.bytes,
       changedDocuments: state.appliedDocuments - this.#last.documents,
       changedEntries: Math.max(0, changedIndex - this.#last.index),
       sinceLastMs: nowMs - this.#last.atMs,
       intervalMs,
     })
-    if (reason !== null) return this.checkpoint()
+    if (isDue) return this.checkpoint()
     const engineBytes = state.engine.status().bytesOnDisk
     if (changedIndex !== this.#rest.changedIndex || engineBytes !== this.#rest.engineBytes) {
       this.#rest = {changedIndex, engineBytes, sinceMs: nowMs, tidyAtMs: nowMs + Math.min(restMs, intervalMs)}
