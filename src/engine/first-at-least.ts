@@ -8,3 +8,14 @@ export function firstAtLeast(ascending: ArrayLike<number>, wanted: number, count
   }
   return low
 }
+
+/** As `firstAtLeast`, for any order: `isReached` is false up to some index, and true from there on. */
+export function firstReached(count: number, isReached: (index: number) => boolean): number {
+  let low = 0
+  for (let high = count; low < high; ) {
+    const middle = (low + high) >>> 1
+    if (isReached(middle)) high = middle
+    else low = middle + 1
+  }
+  return low
+}

@@ -11,6 +11,7 @@
  */
 import {type Bitmap, emptyBitmap, hasRow} from '../bitmap.js'
 import type {Bound} from '../filter/bound.js'
+import {firstReached} from '../first-at-least.js'
 import {inSteps, itemsPerStep, type Steps} from '../runtime/steps.js'
 import type {ColumnNumbers} from './number-values.js'
 import {addListedRows} from './row-lists.js'
@@ -96,13 +97,7 @@ export class NumberIndex {
   }
 
   #firstPosition(isReached: (value: number | bigint) => boolean): number {
-    let low = 0
-    for (let high = this.order.length; low < high; ) {
-      const middle = (low + high) >>> 1
-      if (isReached(this.values[this.order[middle] ?? 0] ?? 0)) high = middle
-      else low = middle + 1
-    }
-    return low
+    return firstReached(this.order.length, (at) => isReached(this.values[this.order[at] ?? 0] ?? 0))
   }
 
   #addPositions(target: Bitmap, from: number, to: number): void {

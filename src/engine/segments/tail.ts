@@ -12,6 +12,7 @@ import {type ColumnSpec, defaultValueOf, type TextColumnSpec} from '../columns/c
 import {copyShared} from '../files/copy-shared.js'
 import {widened} from '../filter/bound.js'
 import {filteredValue} from '../filter/json-terms.js'
+import {firstReached} from '../first-at-least.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {TailTexts} from '../text/tail-texts.js'
 import {encodeVector, type StoredVectors, storedVectorBytes} from '../vectors/stored-vectors.js'
@@ -140,13 +141,7 @@ export class Tail extends Part {
 
   orderFrom(docid: number, count: number): DocidOrder {
     const rows = this.#isOrdered ? null : this.#sortedRows(count)
-    let [low, high] = [0, count]
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if (this.docid(rows?.[middle] ?? middle) < docid) low = middle + 1
-      else high = middle
-    }
-    return {rows, at: low}
+    return {rows, at: firstReached(count, (at) => this.docid(rows?.[at] ?? at) >= docid)}
   }
 
   vectors({name}: VectorField, count: number): StoredVectors {

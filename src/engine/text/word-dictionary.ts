@@ -4,6 +4,7 @@
  */
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
+import {firstReached} from '../first-at-least.js'
 import type {PostingList} from './posting-list.js'
 import {recentPostings} from './recent-postings.js'
 import {type EncodedPostings, type PostingsPlace, readPostings} from './stored-postings.js'
@@ -99,13 +100,8 @@ export class WordDictionary {
   find(word: string): PostingsPlace | null {
     const known = this.#frequent.get(word)
     if (known !== undefined) return known
-    let [low, high] = [0, this.groups.length]
-    while (low < high) {
-      const middle = (low + high) >>> 1
-      if ((this.groups[middle]?.firstWord ?? '') <= word) low = middle + 1
-      else high = middle
-    }
-    const group = low === 0 ? undefined : this.groups[low - 1]
+    const next = firstReached(this.groups.length, (at) => (this.groups[at]?.firstWord ?? '') > word)
+    const group = next === 0 ? undefined : this.groups[next - 1]
     if (group === undefined) return null
     for (const entry of this.#entries(group, this.pages)) {
       if (entry.word < word) continue
