@@ -30,7 +30,7 @@ export class SegmentColumns implements DocumentRows {
 
   private constructor(
     private readonly file: BlockFile,
-    private readonly ids: SegmentIds,
+    readonly ids: SegmentIds,
   ) {
     this.count = ids.count
   }
@@ -70,16 +70,6 @@ export class SegmentColumns implements DocumentRows {
   /** Null if the field has no index for filters. */
   indexedColumn(field: string): SegmentColumn | null {
     return this.#specs.get(field)?.isIndexed ? columnOf(this.#columns, field) : null
-  }
-
-  /** Returns -1 if the segment does not have the id. It does not touch the disk. */
-  rowOf(id: string): number {
-    return this.ids.rowOf(id)
-  }
-
-  /** Returns the first row with this docid or a higher one; `count` if there is none. */
-  firstRowFrom(docid: number): number {
-    return this.ids.firstRowFrom(docid)
   }
 
   /**

@@ -74,10 +74,12 @@ export class SegmentIds {
     return this.#abridged.text(row)
   }
 
+  /** Returns -1 if the segment does not have the id. It does not touch the disk. */
   rowOf(id: string): number {
     return this.ids.find(id)
   }
 
+  /** Returns the first row with this docid or a higher one; `count` if there is none. */
   firstRowFrom(docid: number): number {
     return firstAtLeast(this.docids, docid)
   }

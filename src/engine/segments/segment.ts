@@ -97,7 +97,7 @@ export class OpenSegment extends Part {
   }
 
   rowOf(id: string): number {
-    return this.#columns.rowOf(id)
+    return this.#columns.ids.rowOf(id)
   }
 
   matching(filter: Filter, _count: number, pause: TaskPause): Awaitable<RowSet> {
@@ -105,7 +105,7 @@ export class OpenSegment extends Part {
   }
 
   orderFrom(docid: number): DocidOrder {
-    return {rows: null, at: this.#columns.firstRowFrom(docid)}
+    return {rows: null, at: this.#columns.ids.firstRowFrom(docid)}
   }
 
   vectors(field: VectorField): StoredVectors {

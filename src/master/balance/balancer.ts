@@ -40,7 +40,7 @@ const moveBytesPerSecond = 20_000_000
 export class Balancer {
   /** The steps that this master has taken since its start. */
   readonly steps = {leader: 0, replica: 0}
-  readonly #rounds: RepeatedRounds<void>
+  readonly rounds: RepeatedRounds<void>
   #calmSinceMs = 0
   #unevenSinceMs = 0
   #reason: string | null = null
@@ -51,7 +51,7 @@ export class Balancer {
     private readonly changes: ReplicaChanges,
     private readonly settings: BalanceSettings,
   ) {
-    this.#rounds = new RepeatedRounds({
+    this.rounds = new RepeatedRounds({
       dependencies,
       notice: (changes) => {
         if (changes.some(({parsed: {kind}}) => kind === 'startedServer' || kind === 'failServer')) this.#wait()
@@ -66,11 +66,7 @@ export class Balancer {
   start(): void {
     this.#wait()
     this.#unevenSinceMs = this.#calmSinceMs
-    if (this.settings.mode !== 'off') this.#rounds.start()
-  }
-
-  stop(): Promise<void> {
-    return this.#rounds.stop()
+    if (this.settings.mode !== 'off') this.rounds.start()
   }
 
   /** Records that an operator transfers a leader. A transfer is still possible while etcd is full, so a failure is only logged. */

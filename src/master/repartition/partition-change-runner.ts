@@ -26,7 +26,7 @@ const againMs = 20
 const stuckMsMax = 300_000
 
 export class PartitionChangeRunner {
-  readonly #rounds: RepeatedRounds<void>
+  readonly rounds: RepeatedRounds<void>
   readonly #advancing = new Map<SpaceId, Promise<void>>()
   /** When the last step of each change succeeded. */
   readonly #advanced = new Map<SpaceId, {readonly change: number; readonly atMs: number}>()
@@ -38,7 +38,7 @@ export class PartitionChangeRunner {
     private readonly task: LeaderElectedTask,
     private readonly steps: PartitionChangeSteps,
   ) {
-    this.#rounds = new RepeatedRounds({
+    this.rounds = new RepeatedRounds({
       dependencies,
       notice: (changes) => this.#matters(changes),
       round: (call) => this.#round(call),
@@ -47,13 +47,9 @@ export class PartitionChangeRunner {
     })
   }
 
-  start(): void {
-    this.#rounds.start()
-  }
-
   /** Idempotent. */
   async stop(): Promise<void> {
-    await this.#rounds.stop()
+    await this.rounds.stop()
     await Promise.all(this.#advancing.values())
   }
 
@@ -79,7 +75,7 @@ export class PartitionChangeRunner {
       if (this.#advancing.has(id)) continue
       const step = this.#carryOut(db_id, id)
         .catch((thrown: unknown) => {
-          if (this.#rounds.signal.aborted) return
+          if (this.rounds.signal.aborted) return
           const {message} = toCodedError(thrown)
           this.dependencies.log.warn('master.partitions.delayed', {space: name, error: message})
         })
@@ -91,7 +87,7 @@ export class PartitionChangeRunner {
   /** Takes steps until the change has ended, has to wait or fails, or another request has changed the record. */
   async #carryOut(db: DbId, id: SpaceId): Promise<void> {
     const {clock, repository} = this.dependencies
-    const {signal} = this.#rounds
+    const {signal} = this.rounds
     const call = () => ownCall(clock, signal, stepTimeoutMs)
     while (!signal.aborted && (await this.task.isHeldHere(call()))) {
       // The record is read again each time, because the change may have been cancelled.
@@ -113,7 +109,7 @@ export class PartitionChangeRunner {
       this.#delays.delete(id)
       return next
     } catch (thrown) {
-      if (this.#rounds.signal.aborted) return null
+      if (this.rounds.signal.aborted) return null
       const error = toCodedError(thrown)
       if (this.#delays.get(id) !== error.message)
         log.warn('master.partitions.delayed', {space: name, id, change: change.id, error: error.message})

@@ -45,14 +45,14 @@ export interface RunnerParts {
 }
 
 export class ReplicaChangeRunner {
-  readonly #rounds: RepeatedRounds<number>
+  readonly rounds: RepeatedRounds<number>
   readonly #notedAtMs = new Map<PartitionId, number>()
   readonly #advancing = new Map<PartitionId, Promise<void>>()
   #planning: Promise<void> | null = null
   #turn = 0
 
   constructor(private readonly parts: RunnerParts) {
-    this.#rounds = new RepeatedRounds({
+    this.rounds = new RepeatedRounds({
       dependencies: parts.dependencies,
       notice: (changes) =>
         changes.some(
@@ -66,13 +66,9 @@ export class ReplicaChangeRunner {
     })
   }
 
-  start(): void {
-    this.#rounds.start()
-  }
-
   /** Idempotent. */
   async stop(): Promise<void> {
-    await this.#rounds.stop()
+    await this.rounds.stop()
     await Promise.all([...this.#advancing.values(), this.#planning])
   }
 
@@ -98,7 +94,7 @@ export class ReplicaChangeRunner {
 
   async #plan(call: Call): Promise<void> {
     await this.parts.plan(call).catch((thrown: unknown) => {
-      if (this.#rounds.signal.aborted) return
+      if (this.rounds.signal.aborted) return
       this.parts.dependencies.log.warn('master.changes.unplanned', {error: toCodedError(thrown).message})
     })
   }
@@ -112,7 +108,7 @@ export class ReplicaChangeRunner {
       const next = nextStep(change, await this.#observe(change, space.value, call))
       await this.#act(next, change, space.value, call)
     } catch (thrown) {
-      if (this.#rounds.signal.aborted) return
+      if (this.rounds.signal.aborted) return
       const {message} = toCodedError(thrown)
       dependencies.log.warn('master.change.delayed', {partition, step: change.step, error: message})
       await this.#note(change, change.step, message, call).catch(() => {})

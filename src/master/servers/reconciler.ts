@@ -22,7 +22,7 @@ const settleMs = 200
 const coldStartMs = 15_000
 
 export class Reconciler {
-  readonly #rounds: RepeatedRounds<readonly Action[]>
+  readonly rounds: RepeatedRounds<readonly Action[]>
   readonly #lastSeen = new Map<NodeId, Server>()
   /** Servers whose lease has ended and whose loss is not recorded yet. */
   readonly #gone = new Set<NodeId>()
@@ -33,7 +33,7 @@ export class Reconciler {
     private readonly sessions: readonly MasterSession[],
     private readonly removal: SpaceRemoval,
   ) {
-    this.#rounds = new RepeatedRounds({
+    this.rounds = new RepeatedRounds({
       dependencies,
       notice: (changes) => this.#notice(changes),
       round: (call) => this.round(call),
@@ -47,12 +47,7 @@ export class Reconciler {
   start(): void {
     this.#startedAtMs = this.dependencies.clock.nowMs()
     this.#remember()
-    this.#rounds.start()
-  }
-
-  /** Idempotent. */
-  stop(): Promise<void> {
-    return this.#rounds.stop()
+    this.rounds.start()
   }
 
   /** One round: decides on the actions and carries them out. */
@@ -63,7 +58,7 @@ export class Reconciler {
       try {
         await this.#act(action, call)
       } catch (thrown) {
-        if (this.#rounds.signal.aborted) return actions
+        if (this.rounds.signal.aborted) return actions
         this.dependencies.log.warn('master.reconcile.failed', {
           action: action.type,
           error: toCodedError(thrown).message,

@@ -75,8 +75,8 @@ test(`malformed columns are DATA_CORRUPT or give values of the right types, seed
       const columns = await SegmentColumns.open(await malformedCopy(file, random), [spec])
       opened++
       const rows = [...Array(columns.count).keys()]
-      for (const id of oddTexts) assert(columns.rowOf(id) < columns.count, 'an id leads to a row')
-      for (const row of rows) assert(columns.firstRowFrom(columns.docid(row)) === row, 'docids ascend')
+      for (const id of oddTexts) assert(columns.ids.rowOf(id) < columns.count, 'an id leads to a row')
+      for (const row of rows) assert(columns.ids.firstRowFrom(columns.docid(row)) === row, 'docids ascend')
       await unlessCorrupt(() => rows.map((row) => columns.id(row)))
       await unlessCorrupt(() => {
         const values = rows.map((row) => columns.value(spec.field, row))

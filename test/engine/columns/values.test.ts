@@ -77,7 +77,7 @@ describe(`a segment, seed ${seed}`, () => {
     }))
     const columns = await segmentOf(texts, rowsOf(rows))
     expect(readRows(columns, texts, rows.keys())).toEqual(rows)
-    expect(rows.map(({id}) => columns.rowOf(id))).toEqual([0, 1, 2])
+    expect(rows.map(({id}) => columns.ids.rowOf(id))).toEqual([0, 1, 2])
   })
 
   test('reads the wide offsets that a column of more than 4 GiB has', async () => {
@@ -96,13 +96,15 @@ describe(`a segment, seed ${seed}`, () => {
     const stored = ids.filter((_, at) => at % 2 === seed % 2)
     const file = await segmentFile([], {...numbered(stored.length), id: (row) => stored[row] ?? ''}, counted.disk)
     const columns = await SegmentColumns.open(file, [])
-    expect(ids.map((id) => columns.rowOf(id))).toEqual(ids.map((_, at) => (at % 2 === seed % 2 ? at >> 1 : -1)))
+    expect(ids.map((id) => columns.ids.rowOf(id))).toEqual(ids.map((_, at) => (at % 2 === seed % 2 ? at >> 1 : -1)))
     expect(counted.reads).toBe(0)
   })
 
   test('finds the first row from a docid on', async () => {
     const columns = await segmentOf([], numbered(3))
-    expect([0, 1, 2, 3, 4, 5, 6, 2 ** 53].map((docid) => columns.firstRowFrom(docid))).toEqual([0, 0, 1, 1, 2, 2, 3, 3])
+    expect([0, 1, 2, 3, 4, 5, 6, 2 ** 53].map((docid) => columns.ids.firstRowFrom(docid))).toEqual([
+      0, 0, 1, 1, 2, 2, 3, 3,
+    ])
   })
 
   test('takes at most 16 bytes for a row beside its id', async () => {
