@@ -20,10 +20,9 @@ export async function storeFiles(
   const files: StoredFile[] = []
   await InFlight.during(async (inFlight) => {
     for (const path of await disk.files(directory)) {
-      const file = await disk.open(join(directory, path), {readOnly: true})
       const stored: string[] = []
       let [bytes, crc] = [0, 0]
-      try {
+      await withFile(disk, join(directory, path), {readOnly: true}, async (file) => {
         for (;;) {
           await inFlight.room()
           const block = Buffer.allocUnsafe(blockBytes)
@@ -39,9 +38,7 @@ export async function storeFiles(
           bytes += read.length
           if (read.length < blockBytes) break
         }
-      } finally {
-        await file.close()
-      }
+      })
       files.push({path, bytes, crc, blocks: stored})
     }
   })

@@ -2,6 +2,8 @@
  * The contents of a file under the names of the schema, each with its line. Keys match in any case. Keys that the schema does not
  * have are kept apart and reported.
  */
+
+import {ownField} from '../entity/json.js'
 import {Sentence, sentence, type Text} from '../entity/sentence.js'
 import type {ConfigFinding} from './loaded.js'
 import {nearestName} from './nearest.js'
@@ -114,7 +116,8 @@ export class WrittenFile {
       this.misplaced.push({key, name, value, line: this.lineOf(key)})
       return
     }
-    const dead = own(deadAnywhere, name) ?? own(section && deadKeys[section], name)
+    // Only own properties count, because a key may be called `constructor`.
+    const dead = ownField(deadAnywhere, name) ?? ownField((section && deadKeys[section]) ?? {}, name)
     if (dead !== undefined) this.report('note', key, new Sentence([dead]), sentence`you can remove it`)
     else this.report('warning', key, sentence`unknown name, ignored`, suggestion(name, known))
   }
@@ -129,11 +132,6 @@ function suggestion(name: string, known: readonly string[]): Text {
   if (nearest !== null) return sentence`did you mean ${nearest}?`
   const home = Object.entries(schema).find(([, rows]) => Object.hasOwn(rows, name))
   return home === undefined ? sentence`remove it` : sentence`move it to [${home[0]}]`
-}
-
-/** Looks at own properties only, because a key may be called `constructor`. */
-function own(texts: Readonly<Record<string, string>> | undefined, name: string): string | undefined {
-  return texts !== undefined && Object.hasOwn(texts, name) ? texts[name] : undefined
 }
 
 export function isSection(value: unknown): value is TomlSection {

@@ -86,7 +86,7 @@ export function asText(value: unknown): string {
 }
 
 /** Reads a field only if the object itself has it: names come from outside, and every object inherits a `constructor`. */
-export function ownField(object: JsonObject, name: string): unknown {
+export function ownField<T>(object: Readonly<Record<string, T>>, name: string): T | undefined {
   return Object.hasOwn(object, name) ? object[name] : undefined
 }
 
@@ -102,4 +102,12 @@ export function isAbsent(value: unknown): value is null | undefined {
 /** Vearch treats an absent value, null and the empty string alike. */
 export function isGiven(value: unknown): boolean {
   return !isAbsent(value) && value !== ''
+}
+
+/** The name of a value's type in the errors of Go's JSON decoder, which clients of Vearch expect. */
+export function jsonType(value: unknown): string {
+  if (value === undefined) return 'nothing'
+  if (value === null) return 'null'
+  if (Array.isArray(value)) return 'array'
+  return typeof value === 'boolean' ? 'bool' : typeof value === 'bigint' ? 'number' : typeof value
 }

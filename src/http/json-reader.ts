@@ -1,5 +1,5 @@
 import {nearestName} from '../config/nearest.js'
-import {isObject} from '../entity/json.js'
+import {isObject, jsonType} from '../entity/json.js'
 import {anyType, BodyProbe} from './body-probe.js'
 import {bindFault, type HttpFault} from './envelope.js'
 
@@ -200,12 +200,6 @@ const isWithin = {
 
 function within(min: number, max: number): (value: unknown) => boolean {
   return (value) => typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
-}
-
-export function jsonType(value: unknown): string {
-  if (Array.isArray(value)) return 'array'
-  if (typeof value === 'boolean') return 'bool'
-  return typeof value === 'bigint' ? 'number' : typeof value
 }
 
 /** Omits the keys whose value is undefined. */

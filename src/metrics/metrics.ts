@@ -6,6 +6,7 @@
 import {Counter, collectDefaultMetrics, Gauge, type Metric, Registry, type RegistryContentType} from 'prom-client'
 import {getOrMake} from '../entity/maps.js'
 import type {Log} from '../env/log.js'
+import {Turns} from '../env/tasks/turns.js'
 import {Durations} from './durations.js'
 import {families, type HistogramName, type LabelsOf, type MetricFamily, type SampledName} from './families.js'
 
@@ -27,7 +28,7 @@ export class Metrics {
   readonly #metrics = new Map<SampledName, Counter | Gauge>()
   readonly #durations = new Map<HistogramName, Durations>()
   readonly #sources: MetricSource[] = []
-  #reading: Promise<unknown> = Promise.resolve()
+  readonly #readings = new Turns()
 
   constructor(
     cluster: string,
@@ -54,9 +55,7 @@ export class Metrics {
 
   /** All metrics in OpenMetrics' format if the client accepts that, otherwise in Prometheus' older one. */
   read(accept: string): Promise<MetricsText> {
-    const reading = this.#reading.then(() => this.#read(accept.includes('openmetrics')))
-    this.#reading = reading.catch(() => {})
-    return reading
+    return this.#readings.run(() => this.#read(accept.includes('openmetrics')))
   }
 
   async #read(isOpenMetrics: boolean): Promise<MetricsText> {

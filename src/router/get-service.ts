@@ -160,12 +160,11 @@ export class GetService {
       read,
       ({documents}) => documents,
     )
-    const found = new Map<string, readonly StoredDocument[]>()
+    const found = new Map<string, StoredDocument[]>()
     const failed = new Map<string, CodedError>()
     for (const outcome of outcomes) {
       if ('answer' in outcome) {
-        for (const document of outcome.answer.documents)
-          found.set(document.id, [...(found.get(document.id) ?? []), document])
+        for (const document of outcome.answer.documents) addTo(found, document.id, document)
       } else if (isReplaced(outcome.error)) throw outcome.error
       else for (const id of idsByPartition.get(outcome.partition) ?? []) failed.set(id, outcome.error)
     }

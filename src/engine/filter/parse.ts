@@ -7,7 +7,7 @@
 import {type Condition, type Filter, isGroup} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
 import {fieldTypeNames} from '../../entity/field-rules.js'
-import {stringifyJson} from '../../entity/json.js'
+import {jsonType, stringifyJson} from '../../entity/json.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {type FieldsAndIndexes, indexedScalars} from '../space-indexes.js'
 import type {NullCondition, RangeOperator, TermCondition} from './bound.js'
@@ -58,7 +58,7 @@ function filterFrom({operator, conditions: parts}: ClientFilter, space: FieldsAn
   const checked = conditions.filter((condition) => !isNullTest(condition)).map(checkOperator)
   const indexed = indexedScalars(space)
   const ranges = checked.filter(isRange).map((range) => rangeCondition(range, space, indexed))
-  const terms = checked.filter(isTerms).map((term) => termCondition(term, space, indexed))
+  const terms = checked.filter((each) => !isRange(each)).map((term) => termCondition(term, space, indexed))
   const groups = parts.filter((part) => isGroup(part)).map((group) => groupFrom(group, space))
   return parts.length === 0 ? null : {operator, conditions: [...ranges, ...terms, ...tests, ...further, ...groups]}
 }
@@ -96,10 +96,6 @@ function checkOperator({field, operator, value}: ClientCondition): Range | TermC
 
 function isRange(condition: Range | TermCondition): condition is Range {
   return condition.operator !== 'IN' && condition.operator !== 'NOT IN'
-}
-
-function isTerms(condition: Range | TermCondition): condition is TermCondition {
-  return !isRange(condition)
 }
 
 function rangeCondition(
@@ -141,11 +137,4 @@ function notSupported(step: string, field: string, type: FieldType, operator: st
 /** Vearch includes the whole message of the inner error. */
 function nested(step: string, detail: string): CodedError {
   return paramError(`${step} err ${paramError(detail).message}`)
-}
-
-function jsonType(value: unknown): string {
-  if (value === undefined) return 'nothing'
-  if (value === null) return 'null'
-  if (Array.isArray(value)) return 'array'
-  return typeof value === 'boolean' ? 'bool' : typeof value === 'bigint' ? 'number' : typeof value
 }
