@@ -10,13 +10,9 @@ export interface Reading<T> {
   readonly isInstead?: boolean
 }
 
-export interface ConfigKey<T> {
+export interface ConfigKey<T> extends Basics<T> {
   /** What is expected, as the end of a sentence that begins with "must be". */
   readonly expects: string
-  /** The default; `undefined` if the file must have the key. */
-  readonly fallback: T | undefined
-  /** What the key changes, with its unit. It is also used within sentences, so it begins in lower case and has no full stop. */
-  readonly note: string
   readonly usedBy: readonly RoleName[]
   readonly isPort: boolean
   readonly isSecret: boolean
@@ -27,7 +23,9 @@ export interface ConfigKey<T> {
 }
 
 interface Basics<T> {
+  /** The default; `undefined` if the file must have the key. */
   readonly fallback: T | undefined
+  /** What the key changes, with its unit. It is also used within sentences, so it begins in lower case and has no full stop. */
   readonly note: string
   readonly usedBy?: readonly RoleName[]
 }

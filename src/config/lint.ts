@@ -9,11 +9,8 @@ import type {Config} from './config.js'
 import type {ConfigFinding, LoadedConfig} from './loaded.js'
 import {isLoopback} from './ports.js'
 
-interface Advice {
-  readonly key: string
+interface Advice extends Omit<ConfigFinding, 'line'> {
   readonly severity: 'warning' | 'note'
-  readonly text: Text
-  readonly hint: Text
 }
 
 export function lintConfig({config, values}: LoadedConfig): ConfigFinding[] {

@@ -86,15 +86,10 @@ export interface FieldSpec {
 }
 
 /** One entry of `space_properties`: a field with its type resolved. */
-export interface SpaceProperty {
+export interface SpaceProperty extends Pick<FieldSpec, 'type' | 'index' | 'format' | 'store_type' | 'store_param'> {
   readonly field_type: FieldType
-  readonly type: string
-  readonly index?: IndexSpec
-  readonly format?: string
   /** Elements of a vector; bits, if its index is BINARYIVF. */
   readonly dimension?: number
-  readonly store_type?: string
-  readonly store_param?: unknown
   readonly option?: FieldOption
   /** Whether a value that is absent is null; otherwise it is 0, or empty. */
   readonly nullable?: true

@@ -20,8 +20,7 @@ import {createServer, type IncomingMessage, type Server, type ServerResponse} fr
 import {createServer as createTlsServer} from 'node:https'
 import findMyWay from 'find-my-way'
 import {sentence} from '../entity/sentence.js'
-import type {Clock} from '../env/clock.js'
-import type {Log} from '../env/log.js'
+import type {Env} from '../env/env.js'
 import type {TlsListenOptions} from '../env/net/network.js'
 import type {Random} from '../env/random.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
@@ -33,10 +32,7 @@ import {paramFault} from './envelope.js'
 import {Exchange, type RequestTarget} from './exchange.js'
 import {SiteGuard, type Sites} from './site-guard.js'
 
-export interface AppOptions {
-  readonly log: Log
-  readonly clock: Clock
-  readonly random: Random
+export interface AppOptions extends Pick<Env, 'log' | 'clock' | 'random'> {
   /** Null if `skip_auth` is set: then every request may do everything. */
   readonly authenticator: Authenticator | null
   /** Without it, the storage of roles is not limited. */

@@ -1,13 +1,13 @@
 import {setMaxListeners} from 'node:events'
 import type {Db} from '../entity/db.js'
 import {dbId, type NodeId} from '../entity/ids.js'
+import {nameFault} from '../entity/names.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Server} from '../entity/server.js'
 import {isBeingCreated, type Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
-import type {Log} from '../env/log.js'
+import type {Env} from '../env/env.js'
 import type {NodePlace} from '../env/net/introduction.js'
-import type {Random} from '../env/random.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
 import type {MetaRepository, Stored} from '../meta/repository.js'
@@ -15,7 +15,7 @@ import type {CallOptions} from '../meta/store.js'
 import type {PsCaller} from '../rpc/ps-api.js'
 
 /** The dependencies that all services of the master share. */
-export interface Dependencies {
+export interface Dependencies extends Pick<Env, 'clock' | 'random' | 'log'> {
   readonly repository: MetaRepository
   /**
    * A cache of the metadata, kept current by a watch, which may lag behind the store. It is used for choices and waits, never as
@@ -23,9 +23,6 @@ export interface Dependencies {
    */
   readonly view: LiveView
   readonly ps: PsCaller
-  readonly clock: Clock
-  readonly random: Random
-  readonly log: Log
 }
 
 /** The remaining timeout of a call, and its abort signal. */
@@ -61,6 +58,12 @@ export async function findSpace(
   const space = await spaceOrNull(dependencies, db.value, name, options)
   if (space === null) throw new CodedError('SPACE_NOT_EXIST', `db:[${db.value.name}] space:[${name}]`)
   return space
+}
+
+/** Throws PARAM_ERROR if a new object of this kind cannot have the name. */
+export function requireValidName(kind: Parameters<typeof nameFault>[0], name: string): void {
+  const fault = nameFault(kind, name)
+  if (fault !== null) throw paramError(fault)
 }
 
 /** Throws a retryable error while the space is being created. */

@@ -18,12 +18,9 @@
 
 import type {GlobalConfig, MasterConfig, PsConfig} from '../config/config.js'
 import type {SelfReport} from '../entity/server.js'
-import type {Clock} from '../env/clock.js'
-import type {Disk} from '../env/disk.js'
-import type {Log} from '../env/log.js'
+import type {Env} from '../env/env.js'
 import {nodeRequest} from '../env/net/node-request.js'
 import type {StartedWith} from '../env/process/own-process.js'
-import type {Random} from '../env/random.js'
 import type {CodedError} from '../errors/coded-error.js'
 import {isStoreFull} from '../meta/etcd-refusal.js'
 import type {Keys} from '../meta/keys.js'
@@ -82,15 +79,11 @@ export interface MasterSettings {
   readonly ps: Pick<PsConfig, 'replica_anti_affinity_strategy' | 'replica_auto_recover_time' | 'delete_grace_time'>
 }
 
-export interface MasterOptions extends SelfReport {
+/** The disk is for backups to a directory. */
+export interface MasterOptions extends SelfReport, Pick<Env, 'clock' | 'random' | 'disk' | 'log'> {
   readonly store: MetaStore
   readonly keys: Keys
   readonly ps: PsCaller
-  readonly clock: Clock
-  readonly random: Random
-  /** For backups to a directory. */
-  readonly disk: Disk
-  readonly log: Log
   readonly config: MasterSettings
   /** This master's own row of `[[masters]]`. */
   readonly self: MasterConfig

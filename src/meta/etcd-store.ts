@@ -36,7 +36,6 @@ import {
   type WatchOptions,
 } from './store.js'
 
-export type {EtcdEnv, EtcdStoreOptions} from './etcd-store-calls.js'
 export type {EtcdTls} from './etcd-tls.js'
 
 const pageKeysMax = 1_000

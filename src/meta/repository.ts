@@ -17,11 +17,8 @@ import type {User} from '../entity/user.js'
 import type {Keys} from './keys.js'
 import type {CallOptions, Compare, KeyValue, LeaseId, MetaStore, Operation, RangeOptions} from './store.js'
 
-export interface Stored<T> {
+export interface Stored<T> extends Pick<KeyValue, 'key' | 'modRevision' | 'lease'> {
   readonly value: T
-  readonly key: string
-  readonly modRevision: number
-  readonly lease: LeaseId | null
 }
 
 export interface BrokenRecord {

@@ -132,16 +132,13 @@ export interface EtcdMemberReport {
   readonly tookMs: number | null
 }
 
-export interface EtcdEndpointStatus {
+export interface EtcdEndpointStatus extends Pick<MetaStatus, 'version' | 'dbBytes' | 'revision'> {
   readonly cluster: string
   readonly member: string
   /** `0` if the member knows no leader. */
   readonly leader: string
-  readonly version: string
-  readonly dbBytes: number
   /** The bytes of the database that are in use. A defragmentation frees the others. */
   readonly usedBytes: number
-  readonly revision: number
   readonly term: number
   readonly index: number
   readonly appliedIndex: number

@@ -1,6 +1,6 @@
 import type {Config} from '../config/config.js'
 import type {Disk} from '../env/disk.js'
-import type {EtcdStoreOptions} from '../meta/etcd-store.js'
+import type {EtcdStoreOptions} from '../meta/etcd-store-calls.js'
 import {authorityOf} from './etcd-spec.js'
 import {metadataLogin} from './metadata-login.js'
 

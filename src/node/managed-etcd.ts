@@ -20,11 +20,11 @@ import {EtcdStore} from '../meta/etcd-store.js'
 import {EtcdMaintenance} from '../meta/etcd-store-maintenance.js'
 import {Keys} from '../meta/keys.js'
 import {etcdAccess} from './etcd-address.js'
-import type {Environment} from './etcd-binary.js'
 import {newcomerTo} from './etcd-newcomer.js'
 import {authorityOf, type EtcdSpec, etcdSpecFor, isPeerOf, reachableHost, withTls} from './etcd-spec.js'
 import {EtcdSupervisor} from './etcd-supervisor.js'
 import {etcdAccounts, metadataLogin} from './metadata-login.js'
+import type {NodeParts} from './roles.js'
 
 const membershipPollMs = 2_000
 const loginTimeoutMs = 30_000
@@ -53,12 +53,7 @@ export class ManagedEtcd {
 
   constructor(
     private readonly spec: EtcdSpec,
-    private readonly node: {
-      readonly config: Config
-      readonly env: Env
-      readonly environment: Environment
-      readonly fail: (error: CodedError) => void
-    },
+    private readonly node: Pick<NodeParts, 'config' | 'env' | 'environment' | 'fail'>,
   ) {
     this.endpoint = authorityOf(reachableHost(spec), spec.clientPort)
   }

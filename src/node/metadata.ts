@@ -8,22 +8,19 @@ import {EtcdStore} from '../meta/etcd-store.js'
 import type {MetaStore} from '../meta/store.js'
 import {assertPortsFree} from '../ps/server/ports.js'
 import {etcdAccess} from './etcd-address.js'
-import {type Environment, findEtcd} from './etcd-binary.js'
+import {findEtcd} from './etcd-binary.js'
 import {listenHost} from './listen-host.js'
 import {ManagedEtcd, memberSpec} from './managed-etcd.js'
 import {chooseMetadata, type MetadataFacts} from './metadata-choice.js'
 import {embeddedLogin} from './metadata-login.js'
 import {portName} from './node-ports.js'
+import type {NodeParts} from './roles.js'
 import type {StartStack} from './start-stack.js'
 
-export interface MetadataOptions {
-  readonly config: Config
-  readonly env: Env
-  readonly environment: Environment
+export interface MetadataOptions extends Pick<NodeParts, 'config' | 'env' | 'environment' | 'fail'> {
   readonly hasConfigFile: boolean
   /** This process's own entry; null if it does not run a master. */
   readonly master: MasterConfig | null
-  readonly fail: (error: CodedError) => void
 }
 
 /** The caller closes the store, and the stack stops the server behind it. */

@@ -6,13 +6,10 @@
  * asks every partition for every id.)
  */
 
-import type {Projection} from '../engine/engine.js'
 import type {StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {addTo} from '../entity/maps.js'
-import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
-import {CodedError, paramError} from '../errors/coded-error.js'
+import {CodedError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import {renderedList} from './answer-steps.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
@@ -22,6 +19,7 @@ import {isReplaced} from './layout-changes.js'
 import type {LoadBalance} from './replica-choice.js'
 import {type Routing, routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
+import type {SpaceRead} from './search-request.js'
 
 export interface QueryReply {
   readonly total: number
@@ -30,14 +28,11 @@ export interface QueryReply {
   readonly documents: readonly object[]
 }
 
-export interface GetRequest {
-  readonly space: Space
+export interface GetRequest extends Omit<SpaceRead, 'filter'> {
   /** Where ids are looked up. */
   readonly partitions: readonly PartitionId[]
   readonly ids: readonly string[]
-  readonly projection: Projection
   readonly loadBalance: LoadBalance
-  readonly context: RequestContext
 }
 
 /** Each range of a space can have a document with the same id. */
@@ -195,11 +190,4 @@ function readDocid(text: string, next: boolean): number | CodedError {
 
 function invalidKey(detail: string): CodedError {
   return new CodedError('PRIMARY_KEY_IS_INVALID', detail)
-}
-
-/** The partition that the client names. Throws PARAM_ERROR if it belongs to another space. */
-export function requirePartition(space: Space, id: number): PartitionId {
-  const own = routingOf(space).all.find((partition) => partition === id)
-  if (own === undefined) throw paramError(`partition_id ${id} not belong to space ${space.name}`)
-  return own
 }

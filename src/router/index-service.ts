@@ -5,12 +5,12 @@
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import type {Space} from '../entity/space.js'
-import {requirePartition} from './get-service.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
 import {refusing} from './refusal.js'
 import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
 import type {CallBody} from './scatter.js'
+import {requirePartition} from './search-request.js'
 import type {SpaceNames} from './space-lookup.js'
 
 /** Counts of zero are omitted, as in Vearch. */

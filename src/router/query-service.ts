@@ -16,7 +16,7 @@ import type {PsResponse} from '../rpc/ps-api.js'
 import {onlyIds} from '../rpc/ps-messages.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
-import {type QueryReply, requirePartition} from './get-service.js'
+import type {QueryReply} from './get-service.js'
 import {refuseWithKeyFilter, withKeyFilter} from './key-filter.js'
 import {type Window, windowOf} from './merge.js'
 import {isDeep} from './page-documents.js'
@@ -24,7 +24,13 @@ import {refuse, refusing} from './refusal.js'
 import {readLoadBalance} from './replica-choice.js'
 import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
-import {checkedAgainst, type PlacedSortKey, partitionsOf, type SearchRequest} from './search-request.js'
+import {
+  checkedAgainst,
+  type PlacedSortKey,
+  partitionsOf,
+  requirePartition,
+  type SearchRequest,
+} from './search-request.js'
 import {type Query, sortedPage} from './sorted-query.js'
 
 /** The matches of a partition from number `offset` on. */

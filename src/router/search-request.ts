@@ -15,7 +15,6 @@ import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import {namesLike} from './document-refusal.js'
 import {withCondition} from './filter-refusal.js'
-import {requirePartition} from './get-service.js'
 import type {PageRequest} from './merge.js'
 import type {VectorQuery} from './query-vectors.js'
 import {routingOf} from './routing.js'
@@ -170,4 +169,11 @@ export function readIndexParams(params: unknown): Readonly<Record<string, unknow
   if (params === undefined) return {}
   if (isObject(params)) return params
   throw paramError(`unmarshal err:[it is not an object] , searchReq.IndexParams:[${stringifyJson(params)}]`)
+}
+
+/** The partition that the client names. Throws PARAM_ERROR if it belongs to another space. */
+export function requirePartition(space: Space, id: number): PartitionId {
+  const own = routingOf(space).all.find((partition) => partition === id)
+  if (own === undefined) throw paramError(`partition_id ${id} not belong to space ${space.name}`)
+  return own
 }

@@ -37,9 +37,9 @@ import {type Diversity, diversified, readDiversity} from './search-diversity.js'
 import {SearchExplanation, type SearchedField} from './search-explanation.js'
 import {type Grouping, readGrouping, searchGroups} from './search-groups.js'
 import {hasPieces, searchPieces} from './search-pieces.js'
-import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest, type SpaceRead} from './search-request.js'
+import {checkedAgainst, partitionsOf, readIndexParams, type SearchRequest} from './search-request.js'
 import {readTextQueries, type SearchedText} from './text-queries.js'
-import {searchTexts} from './text-search.js'
+import {type SearchedSpace, searchTexts} from './text-search.js'
 
 export interface SearchReply extends PartialFailure {
   /** The hits of each query vector, best first. */
@@ -50,9 +50,8 @@ export interface SearchReply extends PartialFailure {
   readonly ignored?: readonly string[]
 }
 
-interface Search extends SpaceRead {
+interface Search extends Omit<SearchedSpace, 'loadBalance'> {
   readonly request: SearchRequest
-  readonly partitions: readonly PartitionId[]
   readonly query: QueryVectors
   /** Whether it is made in pieces. */
   readonly hasPieces: boolean
@@ -64,9 +63,6 @@ interface Search extends SpaceRead {
   readonly grouping: Grouping | null
   readonly diversity: Diversity | null
   readonly params: WireSearch['params']
-  readonly explanation: SearchExplanation | null
-  /** Present if the documents are read after the search. */
-  readonly page: PageDocuments | null
 }
 
 interface Found {

@@ -31,6 +31,7 @@ export interface SearchedSpace extends SpaceRead {
   readonly partitions: readonly PartitionId[]
   readonly loadBalance: string
   readonly explanation: SearchExplanation | null
+  /** Present if the documents are read after the search. */
   readonly page: PageDocuments | null
   readonly isLarge?: boolean
 }

@@ -8,22 +8,16 @@
  * or that the server itself rejected it. A request is sent only after the other end has said that it is the node that is
  * meant. Everything that waits has a bound and a deadline.
  */
-import {type DialEnv, dial, notSent} from '../env/net/dial.js'
+import {type DialEnv, type DialOptions, dial, notSent} from '../env/net/dial.js'
 import type {NodePlace} from '../env/net/introduction.js'
-import type {TlsDialOptions} from '../env/net/network.js'
 import {answerFromWire} from './answer-codec.js'
 import {Peer} from './peer.js'
 import type {PsCaller, PsCallOptions, PsMethod, PsRequest, PsResponse} from './ps-api.js'
 
-export interface RpcClientOptions {
-  /** The cluster's key (`signkey`). Each end proves to the other that it knows the key. */
-  readonly authKey: string
-  /** As in `DialOptions`. */
-  readonly cluster?: string
+export interface RpcClientOptions extends Omit<DialOptions, 'connectTimeoutMs'> {
   /** `router.concurrent_num`: the most calls in flight to one server. */
   readonly inFlightMax?: number
   readonly connectTimeoutMs?: number
-  readonly tls?: TlsDialOptions | undefined
 }
 
 const defaults = {inFlightMax: 2_000, connectTimeoutMs: 3_000}

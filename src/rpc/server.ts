@@ -3,23 +3,16 @@
  * bound is refused at once with SERVICE_UNAVAILABLE, which the caller may retry. No input from a peer ends the process.
  */
 import type {Env} from '../env/env.js'
-import type {Introduction} from '../env/net/introduction.js'
-import {Listener} from '../env/net/listener.js'
-import type {TlsListenOptions} from '../env/net/network.js'
+import {Listener, type ListenerOptions} from '../env/net/listener.js'
 import {type RpcHandlers, RpcSession, type SessionHost} from './session.js'
 
-export interface RpcServerOptions {
+export interface RpcServerOptions extends Omit<ListenerOptions, 'address' | 'protocol'> {
   readonly host: string
   /** 0 chooses a free port. */
   readonly port: number
   readonly handlers: RpcHandlers
-  /** As in `ListenerOptions`. */
-  readonly introduction?: Introduction
-  readonly authKey: string
-  readonly secondAuthKey?: string
   readonly inFlightMax?: number
   readonly inFlightPerConnectionMax?: number
-  readonly tls?: TlsListenOptions | undefined
 }
 
 const inFlightMaxDefault = 10_000

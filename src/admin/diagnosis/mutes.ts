@@ -25,11 +25,7 @@ export function isMuted({code, subject}: Pick<Finding, 'code' | 'subject'>, mute
   )
 }
 
-export interface MuteRequest {
-  readonly code: string
-  /** In the form of `subjectText`; null for all subjects. */
-  readonly subject: string | null
-  readonly reason: string
+export interface MuteRequest extends Omit<MuteRecord, 'untilMs'> {
   readonly ttlMs: number
 }
 

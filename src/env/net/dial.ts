@@ -11,6 +11,7 @@ import {assertMeant, decodeIntroduction, type NodePlace} from './introduction.js
 import type {Address, TlsDialOptions} from './network.js'
 
 export interface DialOptions {
+  /** The cluster's key (`signkey`). Each end proves to the other that it knows the key. */
   readonly authKey: string
   /** The cluster of the nodes that are dialled. Without it, any node that has the key is accepted. */
   readonly cluster?: string | undefined

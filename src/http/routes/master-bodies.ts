@@ -109,13 +109,11 @@ export function indexes(body: unknown): unknown {
 }
 
 export function addedFields(body: unknown): unknown {
-  const reader = new JsonReader(body, 'AddedFields')
-  return reader.whole(fieldSpecs(reader.any('fields')))
+  return readWhole(body, 'AddedFields', (reader) => fieldSpecs(reader.any('fields')))
 }
 
 export function widerType(body: unknown): string {
-  const reader = new JsonReader(body, 'WiderField')
-  return reader.whole(reader.string('type') ?? '')
+  return readWhole(body, 'WiderField', (reader) => reader.string('type') ?? '')
 }
 
 /** Reads Vearch's `method`: 0 adds, 1 removes. */
@@ -163,16 +161,14 @@ export function transferLeader(body: unknown): {partitions: PartitionId[]; to: N
 }
 
 export function recoverServer(body: unknown): {failed: ServerName; replacement: ServerName} {
-  const reader = new JsonReader(body, 'RecoverFailServer')
-  return reader.whole({
+  return readWhole(body, 'RecoverFailServer', (reader) => ({
     failed: serverName(reader, 'fail_node_id', 'fail_node_addr'),
     replacement: serverName(reader, 'new_node_id', 'new_node_addr'),
-  })
+  }))
 }
 
 export function removeServer(body: unknown): ServerName {
-  const reader = new JsonReader(body, 'MetaServer')
-  return reader.whole(serverName(reader, 'fail_node_id', 'fail_node_addr'))
+  return readWhole(body, 'MetaServer', (reader) => serverName(reader, 'fail_node_id', 'fail_node_addr'))
 }
 
 function serverName(reader: JsonReader, idKey: string, addressKey: string): ServerName {
@@ -195,12 +191,11 @@ function partitionIds(reader: JsonReader): PartitionId[] {
 }
 
 export function dbServersChange(body: unknown): DbServersChange {
-  const reader = new JsonReader(body, 'DBModify')
-  return reader.whole({
+  return readWhole(body, 'DBModify', (reader) => ({
     db_name: reader.string('db_name') ?? '',
     ip_addr: reader.string('ip_addr') ?? '',
     method: reader.integer('method') ?? 0,
-  })
+  }))
 }
 
 export function partition(body: unknown): LeaderReport {
@@ -251,8 +246,7 @@ export function spaceConfig(body: unknown): SpaceConfig {
 }
 
 export function requestLimit(body: unknown): RequestLimit {
-  const reader = new JsonReader(body, 'RequestLimitCfg')
-  return reader.whole({
+  return readWhole(body, 'RequestLimitCfg', (reader) => ({
     request_limit_enabled: reader.boolean('request_limit_enabled') ?? false,
     ...withoutUndefined({
       read_request_limit_count: reader.number('read_request_limit_count'),
@@ -260,26 +254,25 @@ export function requestLimit(body: unknown): RequestLimit {
       user_read_request_limit_count: reader.number('user_read_request_limit_count'),
       user_write_request_limit_count: reader.number('user_write_request_limit_count'),
     }),
-  })
+  }))
 }
 
 export function memoryLimit(body: unknown): MemoryLimit {
-  const reader = new JsonReader(body, 'MemoryLimitCfg')
-  return reader.whole({
+  return readWhole(body, 'MemoryLimitCfg', (reader) => ({
     memory_limit_enabled: reader.boolean('memory_limit_enabled') ?? false,
     router_memory_limit: reader.integer('router_memory_limit') ?? 0,
     ps_memory_limit: reader.integer('ps_memory_limit') ?? 0,
-  })
+  }))
 }
 
 export function slowSearchIsolation(body: unknown): SlowSearchIsolation {
-  const reader = new JsonReader(body, 'SlowSearchIsolationCfg')
-  return reader.whole({slow_search_isolation_enabled: reader.boolean('slow_search_isolation_enabled') ?? false})
+  return readWhole(body, 'SlowSearchIsolationCfg', (reader) => ({
+    slow_search_isolation_enabled: reader.boolean('slow_search_isolation_enabled') ?? false,
+  }))
 }
 
 export function resourceLimit(body: unknown): ResourceLimit {
-  const reader = new JsonReader(body, 'ResourceLimit')
-  return reader.whole(
+  return readWhole(body, 'ResourceLimit', (reader) =>
     withoutUndefined({
       rate: reader.number('rate'),
       resource_exhausted: reader.boolean('resource_exhausted'),

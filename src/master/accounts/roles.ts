@@ -15,7 +15,7 @@ import {
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord} from '../../meta/repository.js'
 import {amend, asRead} from '../amend.js'
-import type {Call, Dependencies} from '../dependencies.js'
+import {type Call, type Dependencies, requireValidName} from '../dependencies.js'
 import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
 
 interface RoleBounds {
@@ -101,8 +101,7 @@ export class Roles {
 }
 
 function refuseReserved(name: string): void {
-  const fault = nameFault('role', name)
-  if (fault !== null) throw paramError(fault)
+  requireValidName('role', name)
   if (name.toLowerCase() === rootRoleName) throw paramError(`role name can't be ${rootRoleName}`)
 }
 

@@ -3,13 +3,12 @@
  * than their own, or change or delete a user who has one.
  */
 
-import {nameFault} from '../../entity/names.js'
 import {builtInRoles, type Role, rootRoleName, shownRole} from '../../entity/role.js'
 import type {User} from '../../entity/user.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {type MetaRepository, putRecord, type Stored} from '../../meta/repository.js'
 import {type Amendment, amend, asRead, replacing} from '../amend.js'
-import type {Call, Dependencies} from '../dependencies.js'
+import {type Call, type Dependencies, requireValidName} from '../dependencies.js'
 import {type KeyRequest, newApiKey} from './api-keys.js'
 import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
 import type {PasswordHasher} from './password.js'
@@ -22,11 +21,8 @@ export interface UserRole {
   readonly api_key?: Pick<User, 'expires_ms' | 'last_used_ms' | 'filter'>
 }
 
-export interface UserChange {
-  readonly name: string
-  readonly password?: string
+export interface UserChange extends Pick<User, 'name' | 'password' | 'role_name'> {
   readonly old_password?: string
-  readonly role_name?: string
   /** Makes a new account an API key. */
   readonly api_key?: KeyRequest
 }
@@ -60,8 +56,7 @@ export class Users {
     call: Call,
   ): Promise<{name: string; key?: string}> {
     const {repository} = this.dependencies
-    const fault = nameFault('user', name)
-    if (fault !== null) throw paramError(fault)
+    requireValidName('user', name)
     if (isRoot(name)) throw paramError(`user name can't be ${rootUserName}`)
     if (roleName === undefined || roleName === '') throw paramError('role name is empty')
     if (isRoot(roleName)) throw paramError(`role name can't be ${rootRoleName}`)

@@ -36,10 +36,7 @@ export interface BackupRequest {
 }
 
 /** Vearch's answer to a request that begins a backup or a restore. */
-export interface BegunBackup {
-  readonly backup_id: number
-  readonly version_id: string
-}
+export type BegunBackup = Pick<SpaceBackup, 'backup_id' | 'version_id'>
 
 /** The maximum number of rounds; a backup takes another one if indexes or partitions have changed meanwhile. */
 const roundsMax = 5

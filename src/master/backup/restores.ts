@@ -11,12 +11,11 @@ import {restorePoint} from '../../backup/log/restore-point.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
 import type {BackupStorage, SpaceBackup} from '../../entity/backup.js'
-import {nameFault} from '../../entity/names.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
 import type {Env} from '../../env/env.js'
 import {CodedError, paramError, refused, tolerating} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, findDb, spaceOrNull} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, requireValidName, spaceOrNull} from '../dependencies.js'
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
 import type {SpaceContent, SpaceCreation} from '../spaces/space-creation.js'
@@ -59,8 +58,7 @@ export class Restores {
 
   /** Resolves when the backup is found and the name is free; the restore goes on after that. */
   async begin(dbName: string, spaceName: string, request: RestoreRequest, call: Call): Promise<BegunBackup> {
-    const fault = nameFault('space', spaceName)
-    if (fault !== null) throw paramError(fault)
+    requireValidName('space', spaceName)
     const {value: db} = await findDb(this.dependencies, dbName, call)
     const present = await spaceOrNull(this.dependencies, db, spaceName, call)
     const state = present !== null && isBeingCreated(present.value) ? unfinished : 'already exists'

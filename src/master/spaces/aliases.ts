@@ -5,13 +5,12 @@
 
 import {type Alias, standsFor} from '../../entity/alias.js'
 import type {Db} from '../../entity/db.js'
-import {nameFault} from '../../entity/names.js'
 import type {RequestContext} from '../../entity/request.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {amend, asRead, type ConditionalWrite} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace, requireValidName} from '../dependencies.js'
 
 /** Below etcd's limit of 128 operations in a transaction. */
 const aliasesAtOnceMax = 120
@@ -27,8 +26,7 @@ export class Aliases {
   constructor(private readonly dependencies: Dependencies) {}
 
   async create(alias: Alias, call: Call): Promise<Alias> {
-    const fault = nameFault('alias', alias.name)
-    if (fault !== null) throw paramError(fault)
+    requireValidName('alias', alias.name)
     return this.#put(alias, call, (existing) => {
       if (existing !== null) throw new CodedError('ALIAS_EXIST', `alias:[${alias.name}]`)
     })

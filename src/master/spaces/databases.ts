@@ -1,10 +1,9 @@
 import type {Db} from '../../entity/db.js'
 import {dbId} from '../../entity/ids.js'
-import {nameFault} from '../../entity/names.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import {amend, replacing} from '../amend.js'
-import {type Call, type Dependencies, findDb} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, requireValidName} from '../dependencies.js'
 import {askServers, nextIds} from '../sequences.js'
 
 export interface DbServersChange {
@@ -26,8 +25,7 @@ export class Databases {
    */
   async create(name: string, call: Call): Promise<Db> {
     const {signal} = call
-    const fault = nameFault('db', name)
-    if (fault !== null) throw paramError(fault)
+    requireValidName('db', name)
     const {repository} = this.dependencies
     const {keys, store} = repository
     const {highest: held} = await askServers(this.dependencies, call)

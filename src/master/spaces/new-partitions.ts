@@ -3,6 +3,7 @@ import type {Db} from '../../entity/db.js'
 import {partitionId, type SpaceId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import type {Server} from '../../entity/server.js'
+import type {Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {HighestIds} from '../../meta/highest-ids.js'
 import type {Call, Dependencies} from '../dependencies.js'
@@ -16,10 +17,7 @@ export interface LiveCandidates {
   readonly held: HighestIds
 }
 
-interface Wanted {
-  readonly resource_name: string
-  readonly replica_num: number
-}
+type Wanted = Pick<Space, 'resource_name' | 'replica_num'>
 
 /** Throws MASTER_PS_NOT_ENOUGH_SELECT if fewer eligible servers answer than there are replicas to place. */
 export async function liveCandidates(

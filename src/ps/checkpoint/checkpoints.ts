@@ -25,8 +25,10 @@ import {
   firstDifference,
 } from '../../env/files/file-summary.js'
 import {changedFile, fileFormat, readSealed, writeSealed} from '../../env/files/sealed-file.js'
+import type {Log} from '../../env/log.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {GroupLog} from '../../raftstore/log.js'
 import {SyncFailed} from '../../raftstore/wal/segment.js'
 import {assertDiskRoom} from '../server/resources.js'
 import type {SavedImage} from '../state/partition-state-machine.js'
@@ -59,6 +61,13 @@ type Located = Pick<Checkpoint, 'directory'>
 
 const imageName = 'state.json'
 const engineName = 'engine'
+
+/** What the components of a replica have in common: its checkpoints, its part of the raft log, and its log for operators. */
+export interface ReplicaRecords {
+  readonly checkpoints: Checkpoints
+  readonly log: GroupLog
+  readonly events: Log
+}
 
 export function engineDirectoryOf({directory}: Located): string {
   return join(directory, engineName)

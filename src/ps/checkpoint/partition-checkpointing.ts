@@ -10,28 +10,24 @@
 import type {Env} from '../../env/env.js'
 import {assertUnchanged, filesMissingFrom} from '../../env/files/file-summary.js'
 import {isDamage} from '../../env/files/sealed-file.js'
-import type {Log} from '../../env/log.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
-import type {GroupLog} from '../../raftstore/log.js'
 import type {AppliedState} from '../../raftstore/state-machine.js'
 import {SyncFailed} from '../../raftstore/wal/segment.js'
 import {Upkeep} from '../replica/upkeep.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
 import {isCheckpointDue, isWorthFreeing, replayBytesMax} from './checkpoint-policy.js'
-import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
+import {type Checkpoint, engineDirectoryOf, type ReplicaRecords} from './checkpoints.js'
 
 const checkpointsKept = 2
 /** A partition is idle when neither its documents nor its files have changed for this long. */
 const restMs = 10_000
 
-export interface CheckpointingParts {
+export interface CheckpointingParts extends ReplicaRecords {
   readonly env: Pick<Env, 'clock' | 'disk'>
   readonly state: PartitionStateMachine
-  readonly checkpoints: Checkpoints
   /** The directory of the engine. */
   readonly live: string
-  readonly log: Pick<GroupLog, 'firstIndex'>
   /** Returns the term and the membership at an applied index. */
   readonly appliedStateAt: (appliedIndex: number) => AppliedState
   /** Called when there is a checkpoint of the state at the index. */
@@ -45,7 +41,6 @@ export interface CheckpointingParts {
    * released at once.
    */
   readonly release: (checkpointedIndex: number, isPinning: boolean) => Promise<void>
-  readonly events: Log
   /** Milliseconds between two automatic checkpoints of a partition that has changed. */
   readonly intervalMs: number
   /** Applied index of the newest checkpoint. */

@@ -7,36 +7,34 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {SpaceIdentity} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
-import type {Log} from '../../env/log.js'
 import type {Address} from '../../env/net/network.js'
 import type {Pool} from '../../env/tasks/pool.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {SnapshotMeta} from '../../raft/entry.js'
-import type {GroupLog} from '../../raftstore/log.js'
 import type {Snapshots} from '../../raftstore/snapshots.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
 import {fetchIntact} from './checkpoint-transfer.js'
-import type {Checkpoints} from './checkpoints.js'
+import type {ReplicaRecords} from './checkpoints.js'
 import {TokenBucket} from './token-bucket.js'
 
 export interface Peers {
   rpc(node: NodeId): Address | null
 }
 
-export interface PartitionSnapshotsParts {
+export interface PartitionSnapshotsParts extends ReplicaRecords {
   readonly id: PartitionId
   readonly owner: SpaceIdentity
   readonly node: NodeId
   readonly env: Pick<Env, 'disk' | 'failpoints' | 'clock'>
-  readonly checkpoints: Checkpoints
-  readonly log: GroupLog
   readonly rpc: PsCaller
   readonly peers: Peers
-  /** Limits the transfers of all partitions of the node: `ps.raft_snap_concurrency`. */
+  /** Limits the checkpoints that the node sends to or fetches from other servers: `ps.raft_snap_concurrency`. */
   readonly transfers: Pool
-  /** Returns the transfer rate for the partition's checkpoints in bytes per second; null for no limit. */
+  /**
+   * Returns the transfer rate for checkpoints of the partition, in bytes per second, as the operator set it for a
+   * replica move; null for no limit.
+   */
   readonly rateOf: (id: PartitionId) => Promise<number | null>
-  readonly events: Log
   /** Makes a checkpoint if something has changed. */
   checkpoint(): Promise<void>
   /** Makes a checkpoint even if nothing has changed since the last one. */

@@ -5,16 +5,11 @@
  */
 import type {NodeId} from '../../entity/ids.js'
 import {hasOldEngine} from '../../entity/stored-formats.js'
-import type {Log} from '../../env/log.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {PsCaller} from '../../rpc/ps-api.js'
 import type {ReplicaReport} from '../../rpc/ps-messages.js'
-import type {Peers} from '../checkpoint/partition-snapshots.js'
+import type {PartitionSnapshotsParts} from '../checkpoint/partition-snapshots.js'
 
-export interface MixedGroup {
-  readonly rpc: PsCaller
-  readonly peers: Peers
-  readonly events: Log
+export interface MixedGroup extends Pick<PartitionSnapshotsParts, 'rpc' | 'peers' | 'events'> {
   readonly report: ReplicaReport
   transferLeadership(to: NodeId): Promise<unknown>
 }

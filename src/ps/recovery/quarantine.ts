@@ -14,9 +14,9 @@ import type {Env} from '../../env/env.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {BatchedAppends} from '../../raftstore/batched-appends.js'
 import type {GroupLog, SharedLog} from '../../raftstore/log.js'
-import type {LogDamage} from '../../raftstore/wal/log-damage.js'
 import {WriteAheadLog} from '../../raftstore/wal/write-ahead-log.js'
 import {PartitionFiles} from '../replica/partition-files.js'
+import type {PartitionHost} from '../replica/partition-opening.js'
 import {isSameOwner, storedOwner} from '../replica/replica-owner.js'
 import {logTail} from './quarantined-log.js'
 
@@ -24,10 +24,8 @@ import {logTail} from './quarantined-log.js'
 const keptMax = 2
 export const quarantineNoteName = 'aside.json'
 
-export interface QuarantineParts {
+export interface QuarantineParts extends Pick<PartitionHost, 'sharedLog' | 'damage'> {
   readonly env: Pick<Env, 'disk' | 'clock' | 'random' | 'log' | 'failpoints'>
-  readonly sharedLog: SharedLog
-  readonly damage?: LogDamage
 }
 
 /**

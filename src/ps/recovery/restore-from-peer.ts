@@ -12,22 +12,18 @@
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {SpaceIdentity} from '../../entity/space.js'
-import type {Log} from '../../env/log.js'
 import type {Address} from '../../env/net/network.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import {fetchIntact} from '../checkpoint/checkpoint-transfer.js'
-import type {Checkpoints} from '../checkpoint/checkpoints.js'
+import type {ReplicaRecords} from '../checkpoint/checkpoints.js'
 import type {PartitionHost} from '../replica/partition-opening.js'
 
-export interface PeerRestoreParts {
+export interface PeerRestoreParts extends ReplicaRecords {
   readonly id: PartitionId
   /** The space that the metadata listed for the partition, if it did. */
   readonly owner?: SpaceIdentity
   readonly host: Pick<PartitionHost, 'env' | 'nodeId' | 'peers' | 'rpc' | 'membersOf' | 'transfers'>
-  readonly checkpoints: Checkpoints
-  readonly log: GroupLog
-  readonly events: Log
 }
 
 /** The other member may have to make a checkpoint first. */

@@ -8,10 +8,9 @@
 import type {OpenReplicaEngine, ReplicaEngine} from '../../engine/engine.js'
 import {isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
-import type {Log} from '../../env/log.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
-import type {Checkpoint, Checkpoints} from '../checkpoint/checkpoints.js'
+import type {Checkpoint, ReplicaRecords} from '../checkpoint/checkpoints.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
 import {assertDiskRoom} from '../server/resources.js'
 import type {SavedImage, StateImage} from '../state/partition-state-machine.js'
@@ -22,13 +21,10 @@ export interface Restored {
   readonly source: 'clean stop' | 'checkpoint'
 }
 
-export interface RestoreFrom {
+export interface RestoreFrom extends ReplicaRecords {
   readonly env: Pick<Env, 'disk' | 'failpoints'>
   readonly files: PartitionFiles
-  readonly checkpoints: Checkpoints
-  readonly log: GroupLog
   readonly openEngine: OpenReplicaEngine
-  readonly events: Log
   /** The last entry that the log has lost; the log can only continue an image that includes it. 0 if none is lost. */
   readonly lostThrough: number
 }

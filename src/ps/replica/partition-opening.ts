@@ -15,13 +15,12 @@ import type {SharedLog} from '../../raftstore/log.js'
 import type {RaftHost} from '../../raftstore/raft-host.js'
 import type {AppliedState} from '../../raftstore/state-machine.js'
 import type {LogDamage} from '../../raftstore/wal/log-damage.js'
-import type {PsCaller} from '../../rpc/ps-api.js'
 import {PartitionReads} from '../calls/partition-reads.js'
 import {WriteConfirmation} from '../calls/write-confirmation.js'
 import {releaseIndex} from '../checkpoint/log-release.js'
 import {LogShipping} from '../checkpoint/log-shipping.js'
 import {PartitionCheckpointing} from '../checkpoint/partition-checkpointing.js'
-import {PartitionSnapshots, type PartitionSnapshotsParts, type Peers} from '../checkpoint/partition-snapshots.js'
+import {PartitionSnapshots, type PartitionSnapshotsParts} from '../checkpoint/partition-snapshots.js'
 import type {ConversionTurns} from '../conversion/conversion-turns.js'
 import {assertReadsCheckpoint} from '../conversion/old-members.js'
 import {type Restored, type RestoreFrom, restoreState} from '../recovery/restore.js'
@@ -38,7 +37,7 @@ import {PartitionIndexing} from './partition-indexing.js'
 import {replicaReport} from './replica-report.js'
 
 /** The resources that all partitions of a node share. */
-export interface PartitionHost {
+export interface PartitionHost extends Pick<PartitionSnapshotsParts, 'rpc' | 'peers' | 'transfers' | 'rateOf'> {
   readonly env: Env
   readonly config: Config
   readonly nodeId: NodeId
@@ -46,26 +45,17 @@ export interface PartitionHost {
   /** How many threads of the engine have crashed or hung; absent if it has none. */
   readonly threadsLost?: (() => number) | undefined
   readonly raft: Pick<RaftHost, 'add' | 'remove' | 'send' | 'tickSchedule' | 'replicatesOneWay'>
-  readonly peers: Peers
   /** Whether a server has lost its lease, while this one has its own. Absent in tests without metadata. */
   readonly lacksLease?: (node: NodeId) => boolean
-  readonly rpc: PsCaller
   /** Returns the members of a partition according to the metadata; none if the partition does not exist there. */
   readonly membersOf: (id: PartitionId) => Promise<readonly NodeId[]>
   /** Whether the partition is pending in the removal record of this space. */
   readonly isRemoved: (space: SpaceId, id: PartitionId) => Promise<boolean>
   /**
-   * Returns the transfer rate for checkpoints of the partition, in bytes per second, as the operator set it for a
-   * replica move; null for no limit.
-   */
-  readonly rateOf: (id: PartitionId) => Promise<number | null>
-  /**
    * Returns the settings of the space in the metadata, retrying until it is reachable; null if there are none, or if the server
    * stops first. Absent in tests without metadata.
    */
   readonly settingsOf?: (space: Space) => Promise<SpaceConfig | null>
-  /** Limits the checkpoints that are being sent to or fetched from other servers: `ps.raft_snap_concurrency`. */
-  readonly transfers: Pool
   /** Limits the reads of the log for replicas that are behind: `ps.raft_replica_concurrency`. */
   readonly catchingUp: Pool
   readonly openEngine: OpenReplicaEngine

@@ -2,18 +2,14 @@
  * Detects that an empty server has started in the place of one that had replicas. If a disk is not mounted or a data directory was
  * moved, a start creates a new server there, and the replicas are missing until the directory is back.
  */
-import type {NodeId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {type Sentence, sentence} from '../../entity/sentence.js'
-import type {StartedServer} from '../../entity/server.js'
+import type {Server, StartedServer} from '../../entity/server.js'
 import type {MetaRepository} from '../../meta/repository.js'
 
 const readTimeoutMs = 2_000
 
-interface EmptyServer {
-  readonly name: NodeId
-  readonly ip: string
-  readonly rpc_port: number
+interface EmptyServer extends Pick<Server, 'name' | 'ip' | 'rpc_port'> {
   readonly directory: string
 }
 

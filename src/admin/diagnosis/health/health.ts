@@ -169,13 +169,10 @@ function wordOf(
   return isWhole && !isDegraded ? 'OK' : 'DEGRADED'
 }
 
-interface PartitionCount {
-  readonly writable: HealthShare
-  readonly readable: HealthShare
+interface PartitionCount extends Pick<Health, 'writable' | 'readable' | 'reasons'> {
   readonly byState: Record<PartitionState, number>
   /** Whether a partition is lost when its server stops. */
   readonly isLosing: boolean
-  readonly reasons: readonly Message[]
 }
 
 function countPartitions(snapshot: ClusterSnapshot): PartitionCount {

@@ -4,6 +4,7 @@
  */
 
 import type {NodeId} from '../../../entity/ids.js'
+import type {ReplicaChange} from '../../../entity/replica-change.js'
 import {sentence} from '../../../entity/sentence.js'
 import {isBeingCreated} from '../../../entity/space.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
@@ -14,10 +15,7 @@ import {type Candidates, labelOf, type PartitionPlacement} from './candidates.js
 export const forcibleGuards = ['quorum', 'placement', 'anti-affinity'] as const
 export type ForcibleGuard = (typeof forcibleGuards)[number]
 
-export interface ReplicaSetChange {
-  readonly add?: NodeId
-  readonly remove?: NodeId
-}
+export type ReplicaSetChange = Pick<ReplicaChange, 'add' | 'remove'>
 
 export interface GuardContext {
   readonly snapshot: ClusterSnapshot

@@ -12,9 +12,8 @@
 import {Buffer} from 'node:buffer'
 import type {NodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
-import type {Clock} from '../../../env/clock.js'
 import type {Disk} from '../../../env/disk.js'
-import type {Random} from '../../../env/random.js'
+import type {Env} from '../../../env/env.js'
 import {CodedError, toCodedError} from '../../../errors/coded-error.js'
 import {highestStoredIds} from '../../../meta/highest-ids.js'
 import type {Keys, SequenceName} from '../../../meta/keys.js'
@@ -45,7 +44,7 @@ export interface MadeChange {
   readonly outcome: 'done' | 'unknown'
 }
 
-export interface GuardedWriterOptions {
+export interface GuardedWriterOptions extends Pick<Env, 'clock' | 'random'> {
   readonly store: () => Promise<MetaStore>
   readonly journal: Journal
   /** The changes of the command so far, to which the writer adds. */
@@ -54,8 +53,6 @@ export interface GuardedWriterOptions {
   readonly keys: Keys
   readonly place: string
   readonly context: string | null
-  readonly clock: Clock
-  readonly random: Random
   readonly signal: AbortSignal
 }
 

@@ -44,7 +44,7 @@ export interface LockRecord {
 /** See `diagnosis/mutes.ts`. */
 export interface MuteRecord {
   readonly code: string
-  /** Null if the mute covers all findings of the check. */
+  /** In the form of `subjectText`; null if the mute covers all findings of the check. */
   readonly subject: string | null
   readonly reason: string
   /** Wall-clock milliseconds. */

@@ -13,7 +13,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import {backupLines, keyValuesIn, readMetaBackup} from '../../../meta/offline/meta-backup.js'
 import {lastSampledState} from '../../../meta/offline/samples.js'
-import {ContentReading} from '../../../meta/reading.js'
+import {ContentReading, type MetaContent} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {Target} from '../../session/contexts/target.js'
 import {metadataOf} from '../../session/records/metadata-reader.js'
@@ -60,10 +60,8 @@ export async function bundledSnapshot({env, target}: Session, path: string): Pro
   return snapshotIn(header, capturedState(header.capture, target, env.clock.wallMs()), {path, target})
 }
 
-interface BundledState {
+interface BundledState extends MetaContent {
   readonly bundle: Bundled
-  readonly revision: number
-  readonly kvs: ReadonlyMap<string, KeyValue>
   /** Set if the bundle holds several snapshots. */
   readonly seenAt?: string
 }

@@ -20,7 +20,7 @@ import {type BuiltDocument, builderFor, type DocumentBuilder, type RowFault} fro
 import type {DocumentSchema} from './document-schema.js'
 import {ImportLedger, type ImportState, type RefusedRow, startingState} from './import-ledger.js'
 import type {ImportOptions} from './import-options.js'
-import type {ImportedFile} from './import-totals.js'
+import type {ImportedFile, ImportRow} from './import-totals.js'
 import type {OpenedFile} from './opened-file.js'
 import {OrderedUpserts} from './ordered-upserts.js'
 import {routerCalls, takeBase64} from './router-calls.js'
@@ -31,10 +31,7 @@ import {UpsertWindow} from './upsert-window.js'
 import {checkLengths, firstVectors, openVectorFeed, type VectorFeed} from './vector-feed.js'
 import {asArray, vectorArray, vectorBase64} from './vector-writer.js'
 
-export interface ImportProgress {
-  readonly file: string
-  readonly rows: number
-  readonly refused: number
+export interface ImportProgress extends Pick<ImportRow, 'file' | 'rows' | 'refused'> {
   /** Between 0 and 1; null if the size of the input is not known. */
   readonly share: number | null
 }

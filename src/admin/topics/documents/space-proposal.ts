@@ -3,6 +3,7 @@
  * dimension and metric of the vectors. Pure.
  */
 
+import type {IndexSpec} from '../../../entity/field.js'
 import {tally} from '../../../entity/maps.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
@@ -14,11 +15,7 @@ import {columnType, provedSign, type SampledColumn, snakeCase} from './column-ty
 import type {ImportOptions} from './import-options.js'
 import {isShortened, withNumbers, writtenVector} from './written-list.js'
 
-interface ProposedIndex {
-  readonly name?: string
-  readonly type: string
-  readonly params?: Readonly<Record<string, unknown>>
-}
+type ProposedIndex = Partial<IndexSpec> & Pick<IndexSpec, 'type'>
 
 export interface ProposedField {
   readonly name: string

@@ -1,13 +1,10 @@
 /** The requests that change the fields and indexes of a space, and the list of its indexes. */
-import {indexesOf} from '../../../engine/space-indexes.js'
+import {indexesOf, type SpaceIndex} from '../../../engine/space-indexes.js'
 import type {FieldSpec, IndexSpec} from '../../../entity/field.js'
 import {type MasterRequest, spacePath} from './master-request.js'
 import type {SpaceRow} from './space-row.js'
 
-export interface IndexRow {
-  readonly name: string
-  readonly type: string
-  readonly fields: readonly string[]
+export interface IndexRow extends Omit<SpaceIndex, 'params'> {
   readonly params: unknown
 }
 

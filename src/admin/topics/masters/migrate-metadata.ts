@@ -1,19 +1,14 @@
 /** Changes to the metadata of a stopped master: its move from the embedded store to etcd, and the recovery of etcd. */
-import type {Config} from '../../../config/config.js'
 import type {Env} from '../../../env/env.js'
-import type {Environment} from '../../../node/etcd-binary.js'
-import {type MigratedMetadata, migrateToEtcd} from '../../../node/etcd-migration.js'
+import {type MigratedMetadata, type MigrationRequest, migrateToEtcd} from '../../../node/etcd-migration.js'
 import {recoverEtcd} from '../../../node/etcd-recovery.js'
 import {ownMaster} from '../../../node/own-master.js'
 import {proposal} from '../../session/changes/proposal.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
 
-export interface MetadataMigration {
-  readonly config: Config
+export interface MetadataMigration extends Omit<MigrationRequest, 'master'> {
   /** The name of the master's `[[masters]]` entry; by default the one with an address of this host. */
   readonly name: string | undefined
-  readonly environment: Environment
-  readonly signal: AbortSignal
 }
 
 /** Errors: see `migrateToEtcd`. */

@@ -12,7 +12,7 @@ import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import type {MetaReading} from '../../../meta/reading.js'
-import type {KeyValue, LeaseId} from '../../../meta/store.js'
+import type {KeyValue} from '../../../meta/store.js'
 import {counted} from '../../messages/message.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, type Proposal, type ProposedStep, proposal} from '../../session/changes/proposal.js'
@@ -54,12 +54,9 @@ export function ownKey(keys: Keys, asked: string): string {
   return key
 }
 
-export interface RecordPut {
-  readonly key: string
-  readonly value: Uint8Array
+export interface RecordPut extends Pick<KeyValue, 'key' | 'value' | 'lease'> {
   /** Null overwrites any value. */
   readonly expectation: ExpectedRecord | null
-  readonly lease: LeaseId | null
 }
 
 /** Errors: GUARD_FAILED if the expectation is wrong; USAGE for a key of another cluster. */

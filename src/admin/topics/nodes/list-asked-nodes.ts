@@ -7,18 +7,14 @@ import type {Session} from '../../session/session.js'
 import {originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import type {AskedState} from '../../snapshot/states/node-state.js'
-import {matchesNodeFilter, type NodeFilter, type NodeRole} from './list-nodes.js'
+import {matchesNodeFilter, type NodeFilter, type NodeRow} from './list-nodes.js'
 import {type NodeLine, nodeLines} from './node-line.js'
 import {type ProcessLine, processLines} from './process-line.js'
 
-export interface AskedNode extends Omit<NodeLine, 'id' | 'role' | 'state' | 'partitions' | 'leaders'> {
-  /** A partition server's node id, a master's name, or a router's address. */
-  readonly id: string
-  readonly role: NodeRole
+export interface AskedNode
+  extends Omit<NodeLine, 'id' | 'role' | 'state' | 'partitions' | 'leaders'>,
+    Pick<NodeRow, 'id' | 'role' | 'partitions' | 'leaders'> {
   readonly state: AskedState
-  /** Null for a master or a router. */
-  readonly partitions: number | null
-  readonly leaders: number | null
 }
 
 export async function listAskedNodes(session: Session, filter: NodeFilter<AskedState>): Promise<Listing<AskedNode>> {

@@ -5,7 +5,7 @@ import type {StoredRecord} from '../../session/records/metadata.js'
 import type {Answer} from '../../snapshot/answer.js'
 import {type ClusterSnapshot, knownRouters} from '../../snapshot/cluster-snapshot.js'
 import type {AskedState} from '../../snapshot/states/node-state.js'
-import {hostPort} from './node-line.js'
+import {hostPort, type NodeLine} from './node-line.js'
 
 /**
  * A master's record outlives its process, and so does that of a crashed router. So `announced` means only that the record
@@ -13,15 +13,11 @@ import {hostPort} from './node-line.js'
  */
 export type ProcessState = Exclude<AskedState, 'failed' | 'frozen' | 'ghost'>
 
-export interface ProcessLine {
+export interface ProcessLine extends Pick<NodeLine, 'address' | 'leaseTtl' | 'version'> {
   /** A master's name, or a router's as in `knownRouters`. */
   readonly name: string
   readonly role: 'master' | 'router'
-  readonly address: string | null
   readonly state: ProcessState
-  /** In seconds; null if there is no lease or its state is unknown. */
-  readonly leaseTtl: number | null
-  readonly version: string | null
 }
 
 /** A line with what it was made from. */
