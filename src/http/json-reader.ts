@@ -60,7 +60,7 @@ export class JsonReader {
   }
 
   boolean(key: string): boolean | undefined {
-    return this.#typed(key, 'bool', isBoolean)
+    return this.#typed(key, 'bool', (value) => typeof value === 'boolean')
   }
 
   /** An integer beyond 2^53 is rounded to a double. */
@@ -87,7 +87,7 @@ export class JsonReader {
   }
 
   texts(key: string): readonly string[] | undefined {
-    return this.#typed(key, '[]string', isStrings)
+    return this.#typed(key, '[]string', (value) => Array.isArray(value) && value.every(isString))
   }
 
   /**
@@ -180,14 +180,6 @@ export function withSpelling(value: unknown, struct: string, known: readonly str
 
 function isString(value: unknown): boolean {
   return typeof value === 'string'
-}
-
-function isStrings(value: unknown): boolean {
-  return Array.isArray(value) && value.every(isString)
-}
-
-function isBoolean(value: unknown): boolean {
-  return typeof value === 'boolean'
 }
 
 const isWithin = {

@@ -115,7 +115,6 @@ const replayWaitMs = {all: 3_000, each: 500}
 const waitingMax = 10_000
 
 export class PartitionServer {
-  readonly steps: StartStep[] = []
   readonly #stopping = new AbortController()
   readonly #directories: DataDirectories
   readonly #masters: MasterClient
@@ -245,9 +244,7 @@ export class PartitionServer {
     const startedAt = clock.nowMs()
     const {value, detail, warning = null} = await run()
     const ms = Math.round(clock.nowMs() - startedAt)
-    const step = {name, ms, detail, ...(warning === null ? {} : {warning})}
-    this.steps.push(step)
-    this.parts.onStep?.(step)
+    this.parts.onStep?.({name, ms, detail, ...(warning === null ? {} : {warning})})
     log.info('ps.start.step', {step: name, ms, detail})
     if (warning !== null) log.warn('ps.start.warning', {step: name, warning: String(warning)})
     return value

@@ -50,14 +50,12 @@ export class RunningTrace implements RequestTrace {
   call(name: string, attributes: Span['attributes']): TracedCall {
     const {tracer} = this
     const spanId = this.#newSpanId()
+    const {traceId} = this.place
+    const span = {traceId, spanId, parentId: this.#spanId, name, kind: 'client', attributes} as const
     const startedAtMs = tracer.nowMs()
     return {
-      traceparent: writeTraceparent(this.place.traceId, spanId),
-      end: (failure) =>
-        this.#add({spanId, parentId: this.#spanId, name, kind: 'client', attributes, failure}, [
-          startedAtMs,
-          tracer.nowMs(),
-        ]),
+      traceparent: writeTraceparent(traceId, spanId),
+      end: (failure) => tracer.add({...span, failure}, startedAtMs, tracer.nowMs()),
     }
   }
 
@@ -71,25 +69,20 @@ export class RunningTrace implements RequestTrace {
     this.#part(checks, beganAtMs, waitsFromMs)
     this.#part(waits, waitsFromMs, waitsToMs)
     this.#part(rest, waitsToMs, endedAtMs)
-    const {parentId} = this.place
-    this.#add({spanId: this.#spanId, parentId, name, kind: 'server', attributes, failure}, [startedAtMs, endedAtMs])
+    const span = {...this.place, spanId: this.#spanId, name, kind: 'server', attributes, failure} as const
+    this.tracer.add(span, startedAtMs, endedAtMs)
   }
 
   #part(name: string | null, fromMs: number, toMs: number): void {
     if (name === null || toMs <= fromMs) return
     const spanId = this.#newSpanId()
     const span = {spanId, parentId: this.#spanId, name, kind: 'internal', attributes: {}, failure: null} as const
-    this.#add(span, [fromMs, toMs])
+    this.tracer.add({...span, traceId: this.place.traceId}, fromMs, toMs)
   }
 
   /** Random numbers take longer than all the rest, so the ids of a request share them. */
   #newSpanId(): string {
     this.#spans = (this.#spans + 1) % 0x10000
     return this.#prefix + this.#spans.toString(16).padStart(4, '0')
-  }
-
-  #add(span: Omit<Span, 'traceId' | 'startMs' | 'endMs'>, [fromMs, toMs]: readonly [number, number]): void {
-    const startMs = this.tracer.wallMsOf(fromMs)
-    this.tracer.add({traceId: this.place.traceId, startMs, endMs: startMs + (toMs - fromMs), ...span})
   }
 }

@@ -55,18 +55,15 @@ export class Tracer {
     return this.#digits(6)
   }
 
-  /** The wall-clock time at a monotonic time of this process. */
-  wallMsOf(nowMs: number): number {
-    const {clock} = this.options.env
-    return clock.wallMs() + nowMs - clock.nowMs()
-  }
-
   nowMs(): number {
     return this.options.env.clock.nowMs()
   }
 
-  add(span: Span): void {
-    this.options.exporter.add(span)
+  /** Exports a span that lasted between two monotonic times of this process, with their wall-clock times. */
+  add(span: Omit<Span, 'startMs' | 'endMs'>, fromMs: number, toMs: number): void {
+    const {env, exporter} = this.options
+    const startMs = env.clock.wallMs() + fromMs - env.clock.nowMs()
+    exporter.add({startMs, endMs: startMs + (toMs - fromMs), ...span})
   }
 
   #isSampled(): boolean {

@@ -11,7 +11,7 @@ import type {Registration} from '../../src/entity/server.js'
 import {EtcdStore} from '../../src/meta/etcd-store.js'
 import {Keys} from '../../src/meta/keys.js'
 import {MetaRepository, putRecord} from '../../src/meta/repository.js'
-import {PartitionServer} from '../../src/ps/partition-server.js'
+import {PartitionServer, type StartStep} from '../../src/ps/partition-server.js'
 import {storedFormats} from '../../src/ps/server/stored-formats.js'
 import {RecordKind, recordHeaderBytes} from '../../src/raftstore/wal/record.js'
 import {scanRecords} from '../../src/raftstore/wal/scan.js'
@@ -99,6 +99,7 @@ afterEach(async () => {
 })
 
 interface Differences {
+  readonly onStep?: (step: StartStep) => void
   readonly data?: string
   readonly ps?: Partial<Config['ps']>
   readonly masters?: readonly number[]
@@ -112,6 +113,7 @@ function server({
   masters = [master.port],
   namedId,
   segmentBytes,
+  onStep = () => {},
 }: Differences = {}): PartitionServer {
   const config = testConfig([data], masters)
   const made = new PartitionServer({
@@ -123,6 +125,7 @@ function server({
     host: {host_zone: 'z1'},
     listenHost: '127.0.0.1',
     openEngine,
+    onStep,
     onFatal: () => {},
     ...(namedId === undefined ? {} : {namedId: nodeId(namedId)}),
     ...(segmentBytes === undefined ? {} : {segmentBytes}),
@@ -164,9 +167,10 @@ const everything = {fields: 'all', vectors: ['v']} as const
 
 describe('a start of a partition server', () => {
   it('completes its steps in order, and announces the server once it answers', async () => {
-    const ps = await started()
+    const steps: string[] = []
+    const ps = await started({onStep: ({name}) => steps.push(name)})
     const names = ['identity', 'register', 'raft', 'recover', 'leaders', 'rpc', 'heartbeat']
-    expect(ps.steps.map(({name}) => name)).toEqual(names)
+    expect(steps).toEqual(names)
     expect(ps.nodeId).toBe(1)
     const [record] = (await repository.servers()).items
     expect(record?.value).toMatchObject({name: 1, ip: '127.0.0.1', rpc_port: ps.port, host_zone: 'z1', p_ids: []})
@@ -192,8 +196,9 @@ describe('a start of a partition server', () => {
   })
 
   it('takes the id that the operator chose, and keeps it', async () => {
-    const named = await started({namedId: 5})
-    expect([named.nodeId, named.steps[0]?.detail]).toEqual([5, expect.stringContaining('id from --node-id')])
+    const steps: StartStep[] = []
+    const named = await started({namedId: 5, onStep: (step) => steps.push(step)})
+    expect([named.nodeId, steps[0]?.detail]).toEqual([5, expect.stringContaining('id from --node-id')])
     await named.stop()
     const again = await started({namedId: 5})
     expect(again.nodeId).toBe(5)
@@ -221,10 +226,12 @@ describe('a start of a partition server', () => {
 
   it('waits for a master', async () => {
     master.isDown = true
-    const starting = started()
+    const steps: StartStep[] = []
+    const starting = started({onStep: (step) => steps.push(step)})
     await until('the node has its id', () => servers[0]?.nodeId === 1)
     master.isDown = false
-    expect((await starting).steps).toHaveLength(7)
+    await starting
+    expect(steps).toHaveLength(7)
   })
 
   it('can be stopped while it waits', async () => {
