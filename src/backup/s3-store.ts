@@ -3,6 +3,7 @@ import {createHash} from 'node:crypto'
 import {AwsV4Signer} from 'aws4fetch'
 import type {S3Storage} from '../entity/backup.js'
 import {request} from '../env/net/node-request.js'
+import {readToEnd} from '../env/read-to-end.js'
 import {BackOff} from '../env/tasks/back-off.js'
 import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
@@ -209,15 +210,10 @@ export class S3Store implements ObjectStore {
       bodyTimeout: silenceMaxMs,
     })
     this.#isFirstContact = false
-    const chunks: Uint8Array[] = []
-    let bytes = 0
+    const tooLarge = () => new ForeignAnswer(`more than ${answerBytesMax} bytes`)
     // This throws if the body ends before the length that was announced.
-    for await (const chunk of answer.body) {
-      bytes += chunk.length
-      if (bytes > answerBytesMax) throw new ForeignAnswer(`more than ${answerBytesMax} bytes`)
-      chunks.push(chunk)
-    }
-    return {status: answer.statusCode, headers: answer.headers, body: Buffer.concat(chunks)}
+    const body = await readToEnd(answer.body, answerBytesMax, tooLarge)
+    return {status: answer.statusCode, headers: answer.headers, body}
   }
 
   #errorOf({method, key, query}: S3Call, thrown: unknown): CodedError {

@@ -2,9 +2,10 @@
  * One HTTP request with Node's own client. It loads faster than a larger client, which matters to a command that sends
  * only a few requests.
  */
-import {Buffer} from 'node:buffer'
+
 import type {ClientRequest, IncomingMessage} from 'node:http'
 import {systemClock} from '../../env/clock.js'
+import {readToEnd} from '../../env/read-to-end.js'
 
 export interface HttpTls {
   readonly ca: Buffer | null
@@ -70,14 +71,8 @@ function endIfSilent(call: ClientRequest, url: string, probe: Omit<HttpCall, 'bo
 }
 
 async function readAll(reply: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of reply as AsyncIterable<Buffer>) {
-    bytes += chunk.length
-    if (bytes > bodyBytesMax) throw new Error(`the reply is larger than ${bodyBytesMax} bytes`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString('utf8')
+  const tooLarge = () => new Error(`the reply is larger than ${bodyBytesMax} bytes`)
+  return (await readToEnd(reply, bodyBytesMax, tooLarge)).toString('utf8')
 }
 
 export function tlsOptions({ca, certificate, key, isInsecure, checksHost}: HttpTls) {

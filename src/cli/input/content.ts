@@ -2,6 +2,7 @@ import {Buffer} from 'node:buffer'
 import {readBytes, textFromBytes} from '../../admin/session/text-file.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
+import {readToEnd} from '../../env/read-to-end.js'
 import {CodedError} from '../../errors/coded-error.js'
 
 /** A larger file cannot be a metadata record: etcd accepts 1.5 MB, and a space with very many fields has a tenth of that. */
@@ -43,14 +44,8 @@ async function allOfStdin(): Promise<Buffer> {
     throw new CodedError('USAGE', sentence`the value is missing`, {
       hint: 'pass it as an argument, as @FILE or through a pipe',
     })
-  const pieces: Buffer[] = []
-  let bytes = 0
-  for await (const piece of process.stdin as AsyncIterable<Buffer>) {
-    bytes += piece.length
-    if (bytes > bytesMax) throw new CodedError('USAGE', `the piped input has more than ${bytesMax} bytes`)
-    pieces.push(piece)
-  }
-  return Buffer.concat(pieces)
+  const tooLarge = () => new CodedError('USAGE', `the piped input has more than ${bytesMax} bytes`)
+  return readToEnd(process.stdin, bytesMax, tooLarge)
 }
 
 function withoutNewline(bytes: Buffer): Buffer {
