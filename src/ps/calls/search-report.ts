@@ -1,15 +1,9 @@
 /** Records how a partition executes searches, for its metrics and for clients that ask with `explain`. */
 import {SearchNotes} from '../../engine/search-notes.js'
 import type {Filter} from '../../entity/document.js'
-import type {NodeId} from '../../entity/ids.js'
-import type {Clock} from '../../env/clock.js'
 import type {SearchReport} from '../../rpc/ps-messages.js'
 import type {PartitionReads} from './partition-reads.js'
-
-export interface Reporting {
-  readonly nodeId: NodeId
-  readonly env: {readonly clock: Pick<Clock, 'nowMs'>}
-}
+import type {CallParts} from './served-calls.js'
 
 interface AskedSearch {
   readonly explain?: boolean
@@ -23,7 +17,7 @@ export async function withReport<T extends object>(
   {explain = false, filter, text}: AskedSearch,
   fields: readonly string[],
   reads: PartitionReads,
-  {nodeId, env}: Reporting,
+  {nodeId, env}: Pick<CallParts, 'nodeId' | 'env'>,
   search: (notes: readonly SearchNotes[]) => Promise<T>,
 ): Promise<T & {readonly report?: SearchReport}> {
   const notes = fields.map(() => new SearchNotes())
