@@ -7,6 +7,7 @@
  */
 
 import type {Hit} from '../engine/engine.js'
+import {compareScalars} from '../engine/filter/json-terms.js'
 import {compareScores} from '../engine/metric.js'
 import type {MetricType} from '../entity/field.js'
 
@@ -14,7 +15,8 @@ export type HitList = readonly Hit[]
 
 /** The best `limit` hits of all lists. Each list must be sorted with the best hit first. */
 export function mergeHits(lists: readonly HitList[], metric: MetricType, limit: number): HitList {
-  const order = (a: Hit, b: Hit) => compareScores(metric, a.score, b.score) || compareText(a.document.id, b.document.id)
+  const order = (a: Hit, b: Hit) =>
+    compareScores(metric, a.score, b.score) || compareScalars(a.document.id, b.document.id)
   const merged = mergeAll(
     lists.map((list) => withTiesInOrder(list, order)),
     order,
@@ -60,10 +62,6 @@ function withTiesInOrder(list: HitList, order: (a: Hit, b: Hit) => number): HitL
     if (before !== undefined && after !== undefined && order(before, after) > 0) return [...list].sort(order)
   }
   return list
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }
 
 export interface PageRequest {

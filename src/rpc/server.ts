@@ -72,7 +72,7 @@ export class RpcServer {
     await this.#whenDone(() => this.#inFlight === 0, drainTimeoutMs)
     for (const session of this.#sessions) session.end()
     await this.#whenDone(() => this.#sessions.size === 0, closeTimeoutMs)
-    for (const session of this.#sessions) session.destroy()
+    for (const session of this.#sessions) session.connection.destroy()
     await this.#whenDone(() => this.#sessions.size === 0, closeTimeoutMs)
   }
 

@@ -28,7 +28,7 @@ export class RpcSession implements ConnectionEvents {
   readonly #calls = new InFlight<CallContext>()
 
   constructor(
-    private readonly connection: Connection,
+    readonly connection: Connection,
     private readonly host: SessionHost,
   ) {}
 
@@ -36,10 +36,6 @@ export class RpcSession implements ConnectionEvents {
   end(): void {
     this.#abortAll(new CodedError('CANCELED', 'the server is stopping'))
     this.connection.end()
-  }
-
-  destroy(): void {
-    this.connection.destroy()
   }
 
   frame({id, kind, payload}: Frame): void {

@@ -21,7 +21,7 @@ export function isWords(condition: Condition): condition is WordCondition {
   return 'analyser' in condition
 }
 
-export function isNullTest(condition: Condition): condition is NullCondition {
+export function isNullTest(condition: {readonly operator: string}): condition is NullCondition {
   return condition.operator === 'IS NULL' || condition.operator === 'IS NOT NULL'
 }
 

@@ -10,7 +10,7 @@ import {fieldTypeNames} from '../../entity/field-rules.js'
 import {jsonType, stringifyJson} from '../../entity/json.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {type FieldsAndIndexes, indexedScalars} from '../space-indexes.js'
-import type {NullCondition, RangeOperator, TermCondition} from './bound.js'
+import {isNullTest, type NullCondition, type RangeOperator, type TermCondition} from './bound.js'
 import {type ClientCondition, furtherCondition} from './further-conditions.js'
 import {numberReaders} from './number-readers.js'
 import {checkFilterSize} from './size.js'
@@ -67,10 +67,6 @@ function groupFrom(group: ClientFilter, space: FieldsAndIndexes): Filter {
   const filter = filterFrom(group, space)
   if (filter === null) throw paramError('a filter inside a filter has no conditions')
   return filter
-}
-
-function isNullTest({operator}: ClientCondition): boolean {
-  return operator === 'IS NULL' || operator === 'IS NOT NULL'
 }
 
 function nullCondition({field, operator}: ClientCondition, space: FieldsAndIndexes): NullCondition {
