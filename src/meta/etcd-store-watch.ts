@@ -5,6 +5,7 @@
  * - Only delivered events advance the position, so a stream that drops at any moment is resumed without loss.
  * - A stream starts one revision early. After a compaction at exactly its first revision, etcd 3.4.23 accepts a
  *   stream and omits the deletions of that revision.
+ * - That revision also shows whether etcd has the same history: one that was restored may have passed it again by now.
  * - There is one stream at a time, and each has its own client, because etcd3 closes every stream of a client when one
  *   call fails.
  * - There is no buffer: the stream is read when the consumer asks, and flow control holds back the rest. A consumer that
@@ -12,7 +13,8 @@
  * - etcd does not split the events of one revision between messages, because no fragments are requested.
  */
 import {Readable} from 'node:stream'
-import type {IWatchResponse} from 'etcd3'
+import {isDeepStrictEqual} from 'node:util'
+import type {IKeyValue, IWatchResponse} from 'etcd3'
 import type {Timer} from '../env/clock.js'
 import {orAborted} from '../env/tasks/or-aborted.js'
 import {assert} from '../errors/assert.js'
@@ -33,6 +35,8 @@ export class EtcdWatch {
   #next: number | null
   /** The highest revision that the watch has seen. */
   #seen = 0
+  /** The key and value of the last delivered event; null after a scan. */
+  #delivered: IKeyValue | null = null
   #clusterId: string | null = null
   #endpoint: Endpoint | null = null
   #wasPlain = false
@@ -65,19 +69,26 @@ export class EtcdWatch {
     const {kvs, revision} = await this.scan(this.signal)
     this.#next = revision + 1
     this.#seen = revision
+    this.#delivered = null
     return {type: 'snapshot', kvs, revision}
   }
 
   async *#stream(fromRevision: number): AsyncGenerator<WatchMessage, void, void> {
+    let repeated = this.#delivered
     for await (const response of this.#responses(Math.max(1, fromRevision - 1))) {
       if (response.created) this.#resumed(response)
       if (response.compact_revision !== '0') throw new HistoryLost(`compacted at ${response.compact_revision}`)
       if (response.canceled) throw new Error(`etcd ended the watch: ${response.cancel_reason}`)
+      if (response.events.length === 0) continue
+      if (repeated !== null && !response.events.some(({kv}) => isDeepStrictEqual(kv, repeated)))
+        throw new HistoryLost(`etcd has another change at revision ${repeated.mod_revision}`)
+      repeated = null
       const fresh = response.events.filter(({kv}) => Number(kv.mod_revision) >= fromRevision)
       const last = fresh.at(-1)
       if (last === undefined) continue
       const revision = Number(last.kv.mod_revision)
       this.#next = revision + 1
+      this.#delivered = last.kv
       this.#seen = Math.max(this.#seen, revision)
       this.#backoffMs = backoffFirstMs
       yield {type: 'events', events: watchEventsOf(fresh), revision}

@@ -189,6 +189,19 @@ test('when etcd has lost its data, the watch gets a snapshot of the new data', a
   expect(eventsOf(await collect(probe, revision))).toEqual([`${revision} put ${prefix}c 3`])
 })
 
+test('when etcd has lost its data and passed the old revision again, the watch gets a snapshot too', async () => {
+  probe = new WatchProbe(watcher, prefix)
+  await probe.snapshot()
+  await collect(probe, await put(writer, 'lost', '1'))
+  proxy.cut()
+  await etcd.kill()
+  await rm(join(etcd.dataDir, 'member'), {recursive: true})
+  await etcd.restart()
+  for (const key of ['a', 'b', 'c']) await etcd.ctl('put', `${prefix}${key}`, 'new')
+  proxy.resume()
+  expect((await probe.snapshot()).kvs.map(({key}) => key)).toEqual(['a', 'b', 'c'].map((key) => `${prefix}${key}`))
+})
+
 test('a watch that is created while etcd is down starts when etcd is back', async () => {
   await put(writer, 'a', '1')
   proxy.cut()
