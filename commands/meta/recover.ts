@@ -6,7 +6,7 @@ import {changedView} from '../../src/cli/views/audit-view.js'
 export default class MetaRecover extends BaseCommand<typeof MetaRecover> {
   static override summary = 'Restore a metadata record that was deleted or is damaged.'
   static override description =
-    'Writes back its last valid value, from the history of etcd or from the copy that the last command on this machine kept.\n\nWith --as, a space is recovered from its partition servers instead, which needs no earlier version. The masters then open its partitions, within some seconds. Its aliases and engine settings are not recovered.'
+    'Writes back its last valid value, from the history of etcd or from the copy that the last command on this machine kept.\n\nWith --as, a space is recovered from its partition servers instead, which needs no earlier version. Its db is created if it is lost too. Its aliases and engine settings are not recovered.'
   static override examples = [
     '<%= config.bin %> meta recover space/1/3',
     '<%= config.bin %> meta recover partition/7 --dry-run',
@@ -20,6 +20,8 @@ export default class MetaRecover extends BaseCommand<typeof MetaRecover> {
   }
 
   protected override readonly createsRecords = true
+  /** With --as, it waits for the space to serve. */
+  protected override timeoutMs = 60_000
 
   async run() {
     const [key, {as}] = [this.args.key ?? '', this.flags]

@@ -423,8 +423,8 @@ export const findingsChinese = {
   'partition that takes most of the load': '承担大部分负载的分区',
   'Documents are spread by the hash of their id, and searches go to every partition. So one partition is this much busier than its neighbours only if clients read or write the same few ids, or name the partition. More partitions do not help then; more replicas spread the reads. `vearchctl top` shows the rate of each partition.':
     '文档按 id 的哈希分布，搜索会发往每个分区。因此只有当客户端反复读写少数几个 id，或指定了分区时，一个分区才会比其他分区忙这么多。这时增加分区没有帮助；增加副本可以分担读取。`vearchctl top` 显示每个分区的请求速率。',
-  'servers have its data, but the metadata has no record of it[, nor of its db {db}][; {lacking|partition|partitions} {lacking} not found]':
-    '服务器上有它的数据，但元数据中没有它的记录[，也没有其数据库 {db} 的记录][；未找到分区 {lacking}]',
+  'servers have its data, but the metadata has no record of it[, nor of its db {db}][; replicas of {lacking|partition|partitions} {lacking} not found]':
+    '服务器上有它的数据，但元数据中没有它的记录[，也没有其数据库 {db} 的记录][；未找到分区 {lacking} 的副本]',
   'it keeps the data of {count} {count|partition|partitions} that no record names, closed: {examples}[ and {more} more]; if the metadata went back in time, restore a newer backup of it':
     '它保留着 {count} 个没有任何记录的分区的数据，未打开：{examples}[，另有 {more} 个]；如果元数据回退到了较早的时间，请恢复较新的元数据备份',
 }

@@ -18,8 +18,13 @@ export const undeleteChinese = {
   'space {} already exists': '空间 {0} 已存在',
   'choose another name with --as': '请用 --as 另取名称',
   'partition {} is deleted or belongs to another space': '分区 {0} 已被删除，或属于另一个空间',
-  'no server that responds has partitions {}; one that is down may have a newer record':
-    '没有任何有响应的服务器持有分区 {0}；已停机的服务器可能有更新的记录',
+  'not all replicas of partitions {} were found; a server that is down may have a newer record':
+    '未找到分区 {0} 的全部副本；已停机的服务器可能有更新的记录',
+  'partitions {} do not serve yet; see vearchctl doctor': '分区 {0} 尚未提供服务；见 vearchctl doctor',
+  'its servers have newer fields than its record: {fields}': '其服务器上的字段比其记录更新：{fields}',
+  'the record of a space has outdated fields': '空间记录中的字段已过时',
+  'The record is from before a change of fields, as after the restore of older metadata. Requests do not see the fields that were added since. Repair this before you change any field, because that would delete their values.':
+    '该记录早于某次字段变更，例如在恢复较早的元数据之后。请求看不到此后添加的字段。请在修改任何字段之前修复，否则这些字段的值会被删除。',
   'another name for the space': '为空间另取的名称',
   'skip the grace period: the documents cannot be recovered': '跳过宽限期：文档无法恢复',
   'list the spaces and ranges that can be undeleted': '列出可以恢复的空间和范围',

@@ -3,7 +3,7 @@
  * when they are absent, are the same as in Vearch (`docs/master-routes.md`).
  */
 import type {FieldSpec, IndexSpec} from './field.js'
-import type {NodeId, PartitionId} from './ids.js'
+import type {NodeId, PartitionId, SpaceId} from './ids.js'
 import type {RequestRates} from './request-record.js'
 import type {PartitionRule, Space, SpaceIdentity} from './space.js'
 import type {FailingCalls, ServerSymptoms} from './symptoms.js'
@@ -162,6 +162,9 @@ export interface UnopenedReplica {
   readonly needs_restart: boolean
 }
 
+/** The spaces of the metadata, each with the version of its fields. */
+export type KnownSpaces = readonly (readonly [SpaceId, number])[]
+
 /** The newest record of a space among a server's replicas of it, open or not. */
 export interface HeldSpace {
   readonly space: Space
@@ -173,7 +176,7 @@ export interface ReplicaReports {
   readonly partitions: readonly PartitionInfo[]
   readonly unopened?: readonly UnopenedReplica[]
   readonly symptoms?: ServerSymptoms
-  /** The spaces that the caller did not name as known. */
+  /** The spaces that the caller did not name as known, or with older fields. */
   readonly otherSpaces?: readonly HeldSpace[]
 }
 

@@ -343,7 +343,7 @@ function lostHint(restartMarker: string): string {
     'restore the directory. If other masters run with the metadata, you can instead remove this master from the cluster (vearchctl ' +
     'master members remove) and add it again with cluster_state = "existing"; if they are no majority, see vearchctl master etcd ' +
     'recover. If all masters lost it: stop the partition servers, ' +
-    `delete ${restartMarker}, start the masters, run vearchctl meta restore BACKUP, and start the partition servers`
+    `delete ${restartMarker}, start the masters, run vearchctl meta restore BACKUP, and start the partition servers. Without a backup, start them all the same, and run vearchctl doctor`
   )
 }
 

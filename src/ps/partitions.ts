@@ -17,7 +17,7 @@ import {getOrMake} from '../entity/maps.js'
 import {everyPartition} from '../entity/partition-change.js'
 import type {HeldSpace, PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
-import {isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
+import {fieldsVersionOf, isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
 import {someAtOnce} from '../env/tasks/some-at-once.js'
 import {CodedError, refused, toCodedError} from '../errors/coded-error.js'
 import type {HighestIds} from '../meta/highest-ids.js'
@@ -133,10 +133,11 @@ export class Partitions {
     return this.#orphans
   }
 
-  spacesOtherThan(known: ReadonlySet<SpaceId>): HeldSpace[] {
+  /** `known` has the version of the fields of each space. */
+  spacesOtherThan(known: ReadonlyMap<SpaceId, number>): HeldSpace[] {
     const held = new Map<string, HeldSpace>()
     for (const {id, space} of [...this.#orphans, ...this.opened().filter(({stopped}) => !stopped)]) {
-      if (space === null || known.has(space.id)) continue
+      if (space === null || fieldsVersionOf(space) <= (known.get(space.id) ?? -1)) continue
       const key = `${space.id} ${space.uuid}`
       const {space: seen = space, partitionIds = []} = held.get(key) ?? {}
       held.set(key, {space: seen.version > space.version ? seen : space, partitionIds: [...partitionIds, id]})

@@ -19,9 +19,10 @@ import type {TextMatch, TextStatistics} from '../engine/text/text-score.js'
 import type {BackupStorage, PartitionSummary} from '../entity/backup.js'
 import type {Filter, StoredDocument} from '../entity/document.js'
 import type {IndexSpec} from '../entity/field.js'
-import type {NodeId, PartitionId, SpaceId} from '../entity/ids.js'
+import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {PartitionRole} from '../entity/partition-change.js'
 import type {
+  KnownSpaces,
   PartitionBytes,
   QuarantinedData,
   QuarantinedReplica,
@@ -172,7 +173,7 @@ export interface PsApi {
   }
   /** With empty `partitionIds`, the answer has all partitions of the node, and its optional parts. */
   partitionInfo: {
-    request: {partitionIds: readonly PartitionId[]; detail: boolean; withSymptoms?: true; knownSpaces?: SpaceId[]}
+    request: {partitionIds: readonly PartitionId[]; detail: boolean; withSymptoms?: true; knownSpaces?: KnownSpaces}
     response: ReplicaReports
   }
   stats: {request: Empty; response: ServerStats}

@@ -20,7 +20,7 @@ import {loadConfig} from '../../src/config/load.js'
 import type {LoadedConfig} from '../../src/config/loaded.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import {stringifyJson} from '../../src/entity/json.js'
-import type {PartitionInfo, RaftStatus, ServerStats, UnopenedReplica} from '../../src/entity/report.js'
+import type {HeldSpace, PartitionInfo, RaftStatus, ServerStats, UnopenedReplica} from '../../src/entity/report.js'
 import type {ServerSymptoms} from '../../src/entity/symptoms.js'
 import {Keys} from '../../src/meta/keys.js'
 import {type KeyValue, leaseId, type MetaStatus} from '../../src/meta/store.js'
@@ -48,6 +48,7 @@ export class ClusterFixture {
   /** By node: the replicas that it has on its disk and did not open. */
   readonly symptoms = new Map<number, Partial<ServerSymptoms>>()
   readonly unopened = new Map<number, UnopenedReplica[]>()
+  readonly otherSpaces = new Map<number, HeldSpace[]>()
   masters: Answer<MasterReport>[] = [fromMaster('http://m1:8817', {})]
   store: Answer<MetaStatus> = answered(
     {backend: 'etcd', version: '3.5.9', dbBytes: 1_000_000, revision: 90, endpoint: 'e1:2379'},
@@ -321,8 +322,9 @@ export class ClusterFixture {
       const identity = this.hasOriginalServers ? null : {node, cluster: keys.cluster}
       const stats = this.stats.get(node) ?? null
       const unopened = this.unopened.get(node) ?? []
+      const otherSpaces = this.otherSpaces.get(node) ?? []
       const symptoms = {broken_links: [], repeated: [], ...this.symptoms.get(node)}
-      const report = {identity, partitions, stats, aheadMs: this.clocks.get(node) ?? 0, unopened, symptoms}
+      const report = {identity, partitions, stats, aheadMs: this.clocks.get(node) ?? 0, unopened, symptoms, otherSpaces}
       return [node, answered(report, source)] as const
     })
     const leases = new Map([...this.leases].map(([id, ttl]) => [leaseId(id), ttl]))

@@ -45,7 +45,8 @@ async function filled(name: string, more: object): Promise<Space> {
   return space
 }
 async function serves(name: string, more = {}) {
-  await until(`${name} has its documents`, async () => (await missingIn(cluster, at(name), ids)).length === 0)
+  const read = async () => (await cluster.request('POST', '/document/query', {...at(name), document_ids: ids})).body
+  await expect.poll(async () => JSON.stringify(await read()), {timeout: 30_000}).toContain(`"total":${ids.length}`)
   await until(`${name} takes writes`, () => write(name, ids, more).then(Boolean, () => false))
 }
 async function withoutMaster(work: (data: string) => Promise<unknown>) {
@@ -78,12 +79,13 @@ it('after all of it is lost, each space returns as its last change left it', asy
   await Promise.all([...others, ...cluster.routers].map(({process}) => process.whenReady()))
 
   const key = `space/${alone.db_id}/${alone.id}`
-  expect(await recover(key, 'web/alone')).toMatchObject({text: expect.stringContaining('vearchctl db create web')})
-  await change('db', 'create', 'web')
-  expect((await recover(key, 'web/alone')).text).toMatch(/no server that responds has partitions \d;.*--force=down/s)
+  expect((await recover(key, 'web/alone')).text).toMatch(/not all replicas of partitions \d were found.*--force=down/s)
   late?.process.start()
   await late?.process.whenReady()
-  for (const command of await advice()) await change(...command.replace('DB/', 'web/').split(' '))
+  expect((await recover(key, 'web/alone')).code).toBe(0)
+  expect(await missingIn(cluster, at('alone'), ids)).toEqual([])
+  // The db has its former id, so its name is known now.
+  for (const command of await advice()) await change(...command.split(' '))
   for (const name of ['alone', 'days']) await serves(name)
   await serves('changed', {price: 3})
   await isWell()
@@ -104,4 +106,31 @@ it('after it went back in time, a newer space returns without a restart, and bes
   expect((await recover(`space/${db_id}/${id}`, 'web/former')).code).toBe(0)
   await serves('former')
   await isWell()
+})
+
+it('a record from a replica that had missed a new field is repaired when the others are back', async () => {
+  const {db_id, id} = await filled('stale', {partition_num: 1, replica_num: 3})
+  const [behind, ...others] = cluster.servers
+  await behind?.process.end()
+  await change('space', 'fields', 'add', 'web/stale', 'price', 'integer', '--force=down')
+  await serves('stale', {price: 3})
+  await Promise.all(others.map(({process}) => process.end()))
+  await withoutMaster((data) => rm(data, {recursive: true}))
+  behind?.process.start()
+  await behind?.process.whenReady()
+  // It takes a new id, which the servers that return do not know.
+  await change('db', 'create', 'web')
+  const words = ['meta', 'recover', `space/${db_id}/${id}`, '--as', 'web/stale', '--yes']
+  expect((await run(...words)).text).toContain('--force=down')
+  const forced = run(...words, '--force=down')
+  await until('it is recorded', async () => (await cluster.request('GET', '/dbs/web/spaces/stale')).body.code === 0)
+  for (const {process} of others) process.start()
+  await Promise.all([forced, ...others.map(({process}) => process.whenReady())])
+  await until('doctor notices', async () => (await run('doctor', 'VC195')).text.includes('repair VC195 web/stale'))
+  await change('repair', 'VC195', 'web/stale')
+  await change('space', 'fields', 'add', 'web/stale', 'weight', 'integer')
+  const read = {...at('stale'), document_ids: ['d1']}
+  await expect
+    .poll(async () => (await cluster.request('POST', '/document/query', read)).body.data, {timeout: 20_000})
+    .toMatchObject({documents: [{price: 3}]})
 })

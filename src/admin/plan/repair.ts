@@ -19,6 +19,7 @@ import {outvotedReplicas} from '../snapshot/divergence.js'
 import {idsInUse} from '../snapshot/ids-in-use.js'
 import {docsOf, hasLostMajority, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {damagedReplicas, hasReport, lastOpenReplica, rescueCommand, soundReplicas} from '../snapshot/replica-facts.js'
+import {storedSpaces} from '../snapshot/stored-spaces.js'
 import {withPlacement} from './placements.js'
 import {blockedBy, type Plan} from './plan.js'
 import {type DraftOptions, PlanDraft} from './plan-draft.js'
@@ -116,6 +117,7 @@ const recipes: Readonly<Partial<Record<string, Recipe>>> = {
   VC114: raiseSequence,
   VC107: restoreDb,
   VC108: alignDb,
+  VC195: takeFields,
   VC105: recordPartition,
   VC104: alignRecords,
   VC102: recordLeader,
@@ -252,6 +254,17 @@ function dropPartition(draft: PlanDraft, finding: Finding): void {
   if (unreachable.length > 0)
     throw refused(`partition ${id} may have documents on nodes ${unreachable.join(', ')}, which do not respond`, hint)
   draft.write(record.key, stringifyJson(record.value), null)
+}
+
+/** Servers ignore a record of a lower version than theirs. */
+function takeFields(draft: PlanDraft, {subject}: Finding): void {
+  for (const {space} of storedSpaces(draft.snapshot)) {
+    const record = draft.snapshot.metadata.spaces.get(space.id)
+    if (record === undefined || spaceName(draft.snapshot, record.value) !== subject.name) continue
+    const {fields, space_properties, indexes = [], field_changes} = space
+    const taken = {fields, space_properties, indexes, ...(field_changes && {field_changes})}
+    rewrite(draft, record, ({version}) => ({...taken, version: Math.max(version, space.version) + 1}))
+  }
 }
 
 function restoreDb(draft: PlanDraft, {subject}: Finding): void {

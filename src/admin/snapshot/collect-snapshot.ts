@@ -31,6 +31,7 @@ import {RememberingReading, rememberedMetadata} from './remembered-metadata.js'
 import {lostSpaces, metadataLoss, spacesWithoutDb, strandedPartitions, unrecordedPartitions} from './replica-facts.js'
 import {type CertificateReader, routerReportIn} from './reports.js'
 import {partitionHealth} from './states/partition-health.js'
+import {storedSpaces} from './stored-spaces.js'
 
 export interface CollectOptions {
   /** Data directories on this machine to read, one list for each server. */
@@ -79,12 +80,13 @@ function hasTimeToRepeat({isLive}: Session, {masters, nodes, failedNodes, router
 
 /**
  * Whether a partition may look faulty only because the cluster changed between the requests to etcd and to the servers, as
- * when a space is created or deleted.
+ * when a space is created, changed or deleted.
  */
 async function isTorn(session: Session, snapshot: ClusterSnapshot): Promise<boolean> {
   const {metadata, store, partitions} = snapshot
   if (!hasTimeToRepeat(session, snapshot) || !store.answered || !hasNodeReports(snapshot)) return false
-  if ([...partitions.values()].every((observed) => partitionHealth(observed, snapshot).state === 'ok')) return false
+  const isOk = [...partitions.values()].every((observed) => partitionHealth(observed, snapshot).state === 'ok')
+  if (isOk && storedSpaces(snapshot).length === 0) return false
   const reading = await session.readingAt(null)
   await reading.get(metadata.keys.sequence('partition'))
   return reading.revision !== metadata.revision

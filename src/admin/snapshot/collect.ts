@@ -12,8 +12,10 @@
  */
 import {setMaxListeners} from 'node:events'
 import type {LoadedConfig} from '../../config/loaded.js'
-import type {NodeId, SpaceId} from '../../entity/ids.js'
+import type {NodeId} from '../../entity/ids.js'
+import type {KnownSpaces} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
+import {fieldsVersionOf} from '../../entity/space.js'
 import type {Clock} from '../../env/clock.js'
 import type {PortState} from '../../env/net/port-state.js'
 import type {CallOptions, KeyValue, LeaseId, MetaStatus, MetaStore} from '../../meta/store.js'
@@ -87,7 +89,7 @@ export interface SnapshotSources {
 const masterTimeoutFactor = 4
 
 /** The sources, with the abort signal and the timeout of each request to them. */
-type Asking = SnapshotSources & AskOptions & {readonly knownSpaces?: SpaceId[]}
+type Asking = SnapshotSources & AskOptions & {readonly knownSpaces?: KnownSpaces | undefined}
 
 /** The ports for raft are unknown if only the record of its start names the server. */
 type ServerAddress = Pick<Server, 'ip' | 'rpc_port'> & Partial<Server>
@@ -103,6 +105,9 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
   const formerServers = await sources.formerServers?.(records)
   const metadata = formerServers === undefined ? records : {...records, formerServers}
   const isStoreUp = metadata.rememberedAtMs === undefined
+  const knownSpaces = isStoreUp
+    ? [...metadata.spaces].map(([id, {value}]) => [id, fieldsVersionOf(value)] as const)
+    : undefined
   const [store, leases, masters, {nodes, isSignkeyRefused}, failedNodes, routers, certificates, disks] =
     await Promise.all([
       askStore(asking),
@@ -112,7 +117,7 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
           masterReport(master.url, timedGet(attempt, master), sources.clock, isStoreUp),
         ),
       ),
-      askNodes({...asking, knownSpaces: [...metadata.spaces.keys()]}, metadata),
+      askNodes({...asking, knownSpaces}, metadata),
       // The answer tells whether a server without a lease has ended, does not respond, or runs without reaching etcd.
       askEachNode(asking, lastAddresses(metadata)),
       askRouters(asking, metadata),

@@ -1,4 +1,4 @@
-/** The spaces that the metadata lacks, as their servers have stored them. */
+/** The spaces that the metadata lacks, or has with older fields, as their servers have stored them. */
 import type {PartitionId} from '../../entity/ids.js'
 import {groupBy} from '../../entity/maps.js'
 import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
@@ -9,7 +9,7 @@ import type {ClusterSnapshot} from './cluster-snapshot.js'
 export interface StoredSpace {
   /** The newest record that a server has. */
   readonly space: Space
-  /** Its partitions that none of their servers has reported. */
+  /** Its partitions of which a replica was not reported. */
   readonly lacking: readonly PartitionId[]
   /** The partitions that it has replaced or dropped, and servers still have. A removal puts them into quarantine. */
   readonly former: readonly PendingPartition[]
@@ -28,7 +28,7 @@ export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpa
     const holders = (id: PartitionId) => own.flatMap(({node, partitionIds}) => (partitionIds.includes(id) ? node : []))
     // Servers are not told when a change is undone, after which its partitions are gone.
     const needed = space.partition_change?.state === 'undoing' ? partitions : everyPartition({...space, partitions})
-    const lacking = needed.filter(({id, replicas}) => !holders(id).some((node) => replicas?.includes(node)))
+    const lacking = needed.filter(({id, replicas = []}) => replicas.some((node) => !holders(id).includes(node)))
     const listed = new Set(everyPartition(space).map(({id}) => id))
     const unlisted = new Set(own.flatMap(({partitionIds}) => partitionIds).filter((id) => !listed.has(id)))
     const former = [...unlisted].map((partition) => ({partition, nodes: holders(partition), unused: true as const}))

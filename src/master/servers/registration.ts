@@ -81,6 +81,7 @@ export class RegistrationService {
       const partition: Partition = {
         ...member,
         ...reported,
+        db_id: space.value.db_id,
         replicas: reported.replicas ?? member?.replicas ?? [],
         update_time: laterThan(stored?.value.update_time, clock),
       }
@@ -98,7 +99,10 @@ export class RegistrationService {
     uuid: string | undefined,
     call: Call,
   ): Promise<Stored<Space>> {
-    const space = await this.dependencies.repository.space(db_id, space_id, call)
+    const {repository, view} = this.dependencies
+    // A space that was undeleted or recovered may be in another db than its replicas know.
+    const db = (uuid && view.spaces.get(space_id)?.db_id) || db_id
+    const space = await repository.space(db, space_id, call)
     const member = space === null ? undefined : everyPartition(space.value).find((partition) => partition.id === id)
     if (space === null || member === undefined)
       throw new CodedError('PARTITION_NOT_EXIST', `partition:[${id}] belongs to no space`)

@@ -82,7 +82,7 @@ export class Services {
           repeated: partitions.maintenance.incidents.repeated(),
           scrubbed: partitions.maintenance.scrubber.faults(),
         }
-        const otherSpaces = knownSpaces === undefined ? [] : partitions.spacesOtherThan(new Set(knownSpaces))
+        const otherSpaces = knownSpaces === undefined ? [] : partitions.spacesOtherThan(new Map(knownSpaces))
         return {partitions: infos.map((info) => this.#calls.withCalls(info)), unopened, symptoms, otherSpaces}
       },
       stats: async () => ({

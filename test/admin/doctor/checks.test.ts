@@ -19,6 +19,7 @@ import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot
 import {observedPartition} from '../../../src/admin/snapshot/replica-facts.js'
 import {lags} from '../../../src/admin/snapshot/states/partition-health.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
+import type {Space} from '../../../src/entity/space.js'
 import type {IncidentKind} from '../../../src/entity/symptoms.js'
 import {
   type ClusterFixture,
@@ -44,6 +45,7 @@ type Row = readonly [
 
 const nothing: readonly [string, Change] = ['the healthy cluster', () => {}]
 const spaceKey = keys.space(dbId(1), spaceId(1))
+const addedField = {version: 1, added: {}, dropped_vectors: {}}
 const store = (dbBytes: number): Change => {
   return (cluster) => {
     if (cluster.store.answered) cluster.store = {...cluster.store, value: {...cluster.store.value, dbBytes}}
@@ -1177,8 +1179,30 @@ const rows: readonly Row[] = [
     ['cluster'],
     ['one whose id was assigned', unrecorded],
   ],
+  [
+    'a server with newer fields than the record of its space',
+    'VC195',
+    holding({}),
+    ['space web/img'],
+    ['another space with that id', holding({uuid: 'another'})],
+  ],
+  [
+    'a space that only a server has',
+    'VC109',
+    holding({id: 9, partitions: [{id: 77, replicas: [1, 2]}]}),
+    ['space web/img'],
+    nothing,
+  ],
   ['the clock of a server', 'VC127', (cluster) => cluster.clocks.set(3, -3_600_000), ['node 3'], nothing],
 ]
+
+/** Node 1 reports a record of the space that the metadata does not have. */
+function holding(changes: object): Change {
+  return (cluster) => {
+    const space = {...(cluster.records.get(spaceKey) as Space), field_changes: addedField, ...changes}
+    cluster.otherSpaces.set(1, [{space, partitionIds: []}])
+  }
+}
 
 /** A partition on a server whose record was deleted. */
 function unrecorded(cluster: ClusterFixture): void {

@@ -5,6 +5,7 @@ import {unmet} from '../../../src/admin/plan/progress.js'
 import {isRepairable, planRepair} from '../../../src/admin/plan/repair.js'
 import {simulatePlan} from '../../../src/admin/plan/simulation.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
+import type {Space} from '../../../src/entity/space.js'
 import {type ClusterFixture, fixture, infoOf, keys} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void
@@ -37,6 +38,17 @@ const rows: readonly (readonly [string, string, Change, keysWritten: readonly st
       cluster.infos.get(3)?.delete(1)
     },
     [partitionKey, spaceKey],
+  ],
+  [
+    'a record with older fields than a server has',
+    'VC195',
+    (cluster) => {
+      const field_changes = {version: 1, added: {}, dropped_vectors: {}}
+      cluster.otherSpaces.set(1, [
+        {space: {...(cluster.records.get(spaceKey) as Space), field_changes}, partitionIds: []},
+      ])
+    },
+    [spaceKey],
   ],
   ['a missing partition record', 'VC105', (cluster) => cluster.records.delete(partitionKey), [partitionKey]],
   [

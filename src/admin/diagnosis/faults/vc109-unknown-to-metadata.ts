@@ -16,7 +16,7 @@ const say = texts({
   'VC109.closed':
     'it keeps the data of {count} {count|partition|partitions} that no record names, closed: {examples}[ and {more} more]; if the metadata went back in time, restore a newer backup of it',
   'VC109.space':
-    'servers have its data, but the metadata has no record of it[, nor of its db {db}][; {lacking|partition|partitions} {lacking} not found]',
+    'servers have its data, but the metadata has no record of it[, nor of its db {db}][; replicas of {lacking|partition|partitions} {lacking} not found]',
 })
 
 /** The number of ids that the message names for each node; it also states their total. */
@@ -88,12 +88,12 @@ function spaceFinding(snapshot: ClusterSnapshot, {space, lacking}: StoredSpace):
   const [key, db] = [keys.space(space.db_id, space.id), dbs.get(space.db_id)?.value.name]
   const recover = shellCommand`vearchctl meta recover ${key} --as ${`${db ?? 'DB'}/${space.name}`}`
   return {
-    // Some of its partitions may be all that a server has kept of a space that was deleted while it was away.
+    // Some of its replicas may be all that a server has kept of a space that was deleted while it was away.
     severity: lacking.length === 0 ? 'critical' : 'warning',
     subject: ofSpace(spaceName(snapshot, space)),
     message: say('VC109.space', {db: db === undefined ? space.db_id : null, lacking}),
     evidence: [keyEvidence(snapshot, key, {partitions: space.partitions.map(({id}) => id)})],
-    next: db === undefined ? `vearchctl db create DB; ${recover}` : recover,
+    next: db === undefined ? `${recover}  # replace DB with the name of its db` : recover,
   }
 }
 

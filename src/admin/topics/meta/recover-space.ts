@@ -2,70 +2,105 @@
  * Makes the record of a space anew from those that its replicas have stored. It is written like an undelete, with a
  * deletion record that is returning, so the masters open the replicas and tell them the record.
  */
-import {Buffer} from 'node:buffer'
 import type {DeletionRecord} from '../../../entity/deletion.js'
-import {stringifyJson} from '../../../entity/json.js'
+import {encodeJson, stringifyJson} from '../../../entity/json.js'
 import {nameFault} from '../../../entity/names.js'
 import {everyPartition, inDb} from '../../../entity/partition-change.js'
 import type {Removal} from '../../../entity/removal.js'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
+import {decodeRecord} from '../../../meta/repository.js'
+import {proposal} from '../../session/changes/proposal.js'
 import type {Session} from '../../session/session.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
-import {storedSpaces} from '../../snapshot/stored-spaces.js'
-import {spaceNamed} from '../entities/space-row.js'
-import {ownKey, type PreparedChange, preparedChange, schemaObjections} from './record-change.js'
+import {type StoredSpace, storedSpaces} from '../../snapshot/stored-spaces.js'
+import {type SpaceName, spaceNamed} from '../entities/space-row.js'
+import type {PreparedAction} from '../nodes/prepared-action.js'
+import {applyChange, type ChangedKey, ownKey, schemaObjections} from './record-change.js'
 
 const neverDeleted = {aliases: [], changes: [], time_stamp: 0, kept_until: 0}
+const pollMs = 200
+const servingWithinMs = 30_000
 
-/** `as` is DB/SPACE. Errors: NOT_FOUND if no server has the space, or the db does not exist; GUARD_FAILED; USAGE. */
-export async function spaceFromServers(session: Session, word: string, as: string): Promise<PreparedChange> {
+/** `as` is DB/SPACE. Errors: NOT_FOUND if no server has the space; those of `recordsOf`; USAGE. */
+export async function spaceFromServers(
+  session: Session,
+  word: string,
+  as: string,
+): Promise<PreparedAction<ChangedKey>> {
   const snapshot = await collectSnapshot(session)
-  const {keys, dbs, spaces, revision} = snapshot.metadata
-  const [asked, {db: db_name, space: name}] = [ownKey(keys, word), spaceNamed(as)]
-  const found = storedSpaces(snapshot).find(({space}) => keys.space(space.db_id, space.id) === asked)
+  const {keys, spaces, revision} = snapshot.metadata
+  const asked = ownKey(keys, word)
+  const found = storedSpaces(snapshot).find(
+    ({space: {db_id, id}}) => keys.space(db_id, id) === asked && !spaces.has(id),
+  )
   if (found === undefined) {
     const detail = sentence`no server that responds has a space ${asked} that the metadata lacks`
     throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl doctor VC109'})
   }
-  const db = [...dbs.values()].find(({value}) => value.name === db_name)
-  if (db === undefined)
-    throw new CodedError('DB_NOT_EXIST', db_name, {hint: shellCommand`vearchctl db create ${db_name}`})
-  const fault = nameFault('space', name)
-  if (fault !== null) throw paramError(fault)
-  if ([...spaces.values()].some(({value}) => value.db_id === db.value.id && value.name === name))
-    throw refused(sentence`space ${as} already exists`, sentence`choose another name with --as`)
-  // Until its first change, servers keep the record from before the space was enabled.
-  const space = {...inDb(found.space, db.value.id), name, enabled: true, version: found.space.version + 1}
-  const pending = everyPartition(space).map(({id, replicas = []}) => ({partition: id, nodes: replicas}))
-  for (const {partition} of pending) {
-    const {listing = null, isRemoved = false} = snapshot.partitions.get(partition) ?? {}
-    if (listing !== null || isRemoved)
-      throw refused(
-        sentence`partition ${partition} is deleted or belongs to another space`,
-        'vearchctl space list --deleted',
-      )
-  }
-  const returning = space.partitions.map(({id}) => id)
-  const deletion: DeletionRecord = {...neverDeleted, db_name, space, pending, returning}
-  const [key, after] = [keys.space(space.db_id, space.id), stringifyJson(space)]
+  const {space, records} = recordsOf(snapshot, found, spaceNamed(as))
   const meta = await session.readingAt(revision)
-  const changes = [
-    // As in a creation, the db's record guards the name, and against a deletion of the db.
-    {key: db.key, before: await meta.get(db.key), after: stringifyJson(db.value)},
-    {key, before: await meta.get(key), after},
-    {key: keys.deletion(space.id, space.version), before: null, after: stringifyJson(deletion)},
-  ]
-  if (found.former.length > 0) {
-    const {id: space_id, uuid: space_uuid = '', db_id} = space
-    const removal: Removal = {space_id, space_uuid, db_id, name, time_stamp: 0, pending: found.former}
-    changes.push({key: keys.removal(space_id), before: null, after: stringifyJson(removal)})
-  }
-  const objections = schemaObjections(keys, key, Buffer.from(after))
+  const changes = await Promise.all(records.map(async ([key, after]) => ({key, before: await meta.get(key), after})))
+  const key = keys.space(space.db_id, space.id)
+  const objections = schemaObjections(keys, key, encodeJson(space))
   if (found.lacking.length > 0) {
-    const reason = sentence`no server that responds has partitions ${found.lacking.join(', ')}; one that is down may have a newer record`
+    const reason = sentence`not all replicas of partitions ${found.lacking.join(', ')} were found; a server that is down may have a newer record`
     objections.push({guard: 'down', reason})
   }
-  return preparedChange('meta recover', meta, changes, {objections})
+  const step = `recover ${as} from its servers, with partitions ${space.partitions.map(({id}) => id).join(', ')}`
+  return {
+    plan: proposal('meta recover', [{step, subject: key}], {objections}),
+    async apply(writer) {
+      const written = await applyChange(writer, 'meta recover', changes)
+      const warnings = await whenServing(session, keys.deletion(space.id, space.version))
+      return {...written, rows: written.rows.filter((row) => row.key === key), warnings}
+    },
+  }
+}
+
+/** The keys and values to write. Errors: DB_NOT_EXIST; GUARD_FAILED if the name or a partition id is taken; PARAM_ERROR. */
+function recordsOf({metadata, partitions}: ClusterSnapshot, found: StoredSpace, {db: db_name, space: name}: SpaceName) {
+  const {keys, dbs, spaces} = metadata
+  const fault = nameFault('db', db_name) ?? nameFault('space', name)
+  if (fault !== null) throw paramError(fault)
+  const named = [...dbs.values()].find(({value}) => value.name === db_name)?.value
+  // A db that is lost gets its former id again, by which its other spaces find it.
+  const db = named ?? {id: found.space.db_id, name: db_name}
+  if (named === undefined && dbs.has(db.id))
+    throw new CodedError('DB_NOT_EXIST', db_name, {hint: shellCommand`vearchctl db create ${db_name}`})
+  if ([...spaces.values()].some(({value}) => value.db_id === db.id && value.name === name))
+    throw refused(sentence`space ${`${db_name}/${name}`} already exists`, sentence`choose another name with --as`)
+  // Until its first change, servers keep the record from before the space was enabled.
+  const space = {...inDb(found.space, db.id), name, enabled: true, version: found.space.version + 1}
+  const pending = everyPartition(space).map(({id, replicas = []}) => ({partition: id, nodes: replicas}))
+  const taken = pending.find(({partition: id}) => partitions.get(id)?.listing || partitions.get(id)?.isRemoved)
+  if (taken !== undefined) throw refused(sentence`partition ${taken.partition} is deleted or belongs to another space`)
+  const returning = space.partitions.map(({id}) => id)
+  const deletion: DeletionRecord = {...neverDeleted, db_name, space, pending, returning}
+  const {id: space_id, uuid: space_uuid = '', db_id} = space
+  const removal: Removal = {space_id, space_uuid, db_id, name, time_stamp: 0, pending: found.former}
+  // As in a creation, the db is written even if it exists, which guards the name, and against a deletion of the db.
+  const records: [key: string, value: string][] = [
+    [keys.db(db_id), stringifyJson(db)],
+    [keys.dbName(db_id), db_name],
+    [keys.dbId(db_name), String(db_id)],
+    [keys.space(db_id, space_id), stringifyJson(space)],
+    [keys.deletion(space_id, space.version), stringifyJson(deletion)],
+  ]
+  if (found.former.length > 0) records.push([keys.removal(space_id), stringifyJson(removal)])
+  return {space, records}
+}
+
+/** Returns a warning if the masters take long. */
+async function whenServing(session: Session, key: string): Promise<Text[]> {
+  for (let waitedMs = 0; ; waitedMs += pollMs) {
+    const kv = await (await session.readingAt(null)).get(key)
+    const {returning = []} = kv === null ? {} : decodeRecord<DeletionRecord>(kv.value)
+    if (returning.length === 0) return []
+    if (waitedMs >= servingWithinMs)
+      return [sentence`partitions ${returning.join(', ')} do not serve yet; see vearchctl doctor`]
+    await session.env.clock.sleep(pollMs, session.signal)
+  }
 }

@@ -25,6 +25,8 @@ import {partitionKeyPages, replicasOf, type SpaceRemoval, withoutReplicas} from 
 
 /** A disk can fill up within a minute. A round without deletions asks nobody. */
 const periodMs = 5_000
+/** While somebody may wait for partitions to serve again. */
+const returningMs = 1_000
 const tellTimeoutMs = 10_000
 
 export class Deletions {
@@ -38,10 +40,13 @@ export class Deletions {
   ) {
     this.rounds = new RepeatedRounds({
       dependencies,
-      notice: (changes) => changes.some(({parsed}) => parsed.kind === 'server'),
+      notice: (changes) => changes.some(({parsed}) => parsed.kind === 'server' || parsed.kind === 'deletion'),
       round: (call) => this.#round(call),
       onFailure: (error) => dependencies.log.warn('master.deletion.delayed', {error}),
-      pause: () => ({ms: periodMs, canEndEarly: true}),
+      pause: () => ({
+        ms: this.seen().some(({returning}) => returning?.length) ? returningMs : periodMs,
+        canEndEarly: true,
+      }),
       settleMs: 200,
     })
   }

@@ -1,0 +1,32 @@
+import {shellCommand} from '../../../entity/shell-word.js'
+import {fieldsVersionOf, isSameSpace} from '../../../entity/space.js'
+import {texts} from '../../messages/message.js'
+import {spaceName} from '../../snapshot/cluster-snapshot.js'
+import {storedSpaces} from '../../snapshot/stored-spaces.js'
+import {doctorCheck, ofSpace, recordEvidence} from '../finding.js'
+
+const say = texts({VC195: 'its servers have newer fields than its record: {fields}'})
+
+export const vc195 = doctorCheck({
+  code: 'VC195',
+  group: 'metadata',
+  severity: 'critical',
+  title: 'the record of a space has outdated fields',
+  explanation:
+    'The record is from before a change of fields, as after the restore of older metadata. Requests do not see the fields that were added since. Repair this before you change any field, because that would delete their values.',
+  needs: ['metadata', 'nodes'],
+  *check(snapshot) {
+    for (const {space} of storedSpaces(snapshot)) {
+      const record = snapshot.metadata.spaces.get(space.id)
+      if (record === undefined || !isSameSpace(record.value, space)) continue
+      if (fieldsVersionOf(space) <= fieldsVersionOf(record.value)) continue
+      const name = spaceName(snapshot, record.value)
+      yield {
+        subject: ofSpace(name),
+        message: say('VC195', {fields: Object.keys(space.space_properties)}),
+        evidence: [recordEvidence(record, {fields: Object.keys(record.value.space_properties)})],
+        next: shellCommand`vearchctl repair VC195 ${name}`,
+      }
+    }
+  },
+})
