@@ -39,10 +39,10 @@ export const vc109 = doctorCheck({
     const isListed = (id: PartitionId) => partitions.get(id)?.listing != null
     const unknown = new Map<NodeId, PartitionId[]>()
     const spaces = forgottenSpaces(snapshot)
-    const newer = new Set([...(olderMetadata(snapshot)?.partitions ?? []), ...spaces.flatMap(partitionIdsOf)])
+    const explained = new Set([...(olderMetadata(snapshot)?.partitions ?? []), ...spaces.flatMap(partitionIdsOf)])
     for (const {id, replicas} of unrecordedPartitions(snapshot)) {
       // That is VC153, or the finding about its space.
-      if (newer.has(id)) continue
+      if (explained.has(id)) continue
       for (const {node} of [...replicas.values()].filter((replica) => isOnServer(replica, snapshot))) {
         addTo(unknown, node, id)
       }
@@ -65,12 +65,15 @@ export const vc109 = doctorCheck({
     return [
       ...spaces.map((space) => spaceFinding(snapshot, space)),
       ...open,
-      ...(first === null ? closedReplicas(snapshot, newer) : []),
+      ...(first === null ? closedReplicas(snapshot, explained) : []),
     ]
   },
 })
 
-const partitionIdsOf = ({space}: StoredSpace) => everyPartition(space).map(({id}) => id)
+const partitionIdsOf = ({space, former}: StoredSpace) => [
+  ...everyPartition(space).map(({id}) => id),
+  ...former.map(({partition}) => partition),
+]
 
 /** The spaces that only servers know. If this machine has their records, VC146, VC153 or an undo is the better way back. */
 function forgottenSpaces(snapshot: ClusterSnapshot): StoredSpace[] {
@@ -80,7 +83,7 @@ function forgottenSpaces(snapshot: ClusterSnapshot): StoredSpace[] {
     (!partitions.has(id) || isForgotten(partitions.get(id))) &&
     !(hasRestore && former?.partitions.includes(id)) &&
     !deletions?.has(metadata.keys.partition(id))
-  return storedSpaces(snapshot).filter((stored) => partitionIdsOf(stored).every(isLost))
+  return storedSpaces(snapshot).filter((one) => !metadata.spaces.has(one.space.id) && partitionIdsOf(one).every(isLost))
 }
 
 function spaceFinding(snapshot: ClusterSnapshot, {space, lacking}: StoredSpace): Found {
