@@ -4,10 +4,11 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, onTestFinished} from 'vitest'
 import {type Hit, type ReplicaEngine, type VectorSearch, writeBatchMax} from '../../src/engine/engine.js'
-import {compareScores, metricOf, scoreOf} from '../../src/engine/metric.js'
+import {compareScores, metricOf} from '../../src/engine/metric.js'
 import type {StoredDocument} from '../../src/entity/document.js'
 import type {Space} from '../../src/entity/space.js'
 import {openEngine} from '../harness/engines.js'
+import {scoreOf} from '../harness/score-of.js'
 import {documentOf, indexed, spaceOf, vectorField} from './spaces.js'
 
 export interface TrialSearch extends Partial<Omit<VectorSearch, 'field' | 'queries' | 'filter'>> {

@@ -23,7 +23,7 @@ import {
   writeBatchMax,
 } from '../../src/engine/engine.js'
 import {compareScalars, type Scalar, scalarsOf} from '../../src/engine/filter/json-terms.js'
-import {compareScores, metricOf, scoreOf} from '../../src/engine/metric.js'
+import {compareScores, metricOf} from '../../src/engine/metric.js'
 import {indexStates} from '../../src/engine/segments/engine-status.js'
 import {manifestName} from '../../src/engine/segments/manifest.js'
 import {byFrequency, comparePositions, sortValue} from '../../src/engine/sort-keys.js'
@@ -37,6 +37,7 @@ import {type FileSummary, fileSummaries} from '../../src/env/files/file-summary.
 import {assert} from '../../src/errors/assert.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {decodeStored, encodeStored} from '../../src/rpc/document-codec.js'
+import {scoreOf} from './score-of.js'
 
 export class ModelEngine implements ReplicaEngine {
   /** In docid order, because docids only increase and a replaced document keeps its position. */

@@ -5,7 +5,7 @@
  * The components of a vector are small integers, so that scores are exact in float32 and many documents have equal
  * scores.
  */
-import {scoreOf as metricScore} from '../../src/engine/metric.js'
+import {scoreOf as metricScore} from '../harness/score-of.js'
 import {hash32} from './hash.js'
 
 export const dimension = 4

@@ -1,12 +1,12 @@
 /** The kernels of lists and of binary vectors beside their twins in plain TypeScript. */
 import {expect, test} from 'vitest'
-import {scoreOf} from '../../../src/engine/metric.js'
 import {headBytes, paddedDimension} from '../../../src/engine/vectors/index-layout.js'
 import {scratchOf} from '../../../src/engine/vectors/scratch.js'
 import {systemClock} from '../../../src/env/clock.js'
 import {systemDisk} from '../../../src/env/disk.js'
 import {inlineRuntime} from '../../harness/inline-runtime.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
+import {scoreOf} from '../../harness/score-of.js'
 import {cosineByCode, distanceOf, splitOf} from './twins.js'
 
 const seed = testSeed()
