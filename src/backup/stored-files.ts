@@ -4,6 +4,7 @@ import {dirname, join, normalize} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {StoredFile} from '../entity/backup.js'
 import {type Disk, withFile} from '../env/disk.js'
+import {RunningTasks} from '../env/tasks/running-tasks.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {BlockStore, BlockWrite} from './block-store.js'
 
@@ -30,7 +31,7 @@ export async function storeFiles(
           if (read.length === 0) break
           const at = stored.length
           stored.push('')
-          inFlight.add(async () => {
+          inFlight.run(async () => {
             stored[at] = await blocks.write(read, options)
             options.onStored(read.length)
           })
@@ -59,7 +60,7 @@ export async function assertStored(
   await InFlight.during(async (inFlight) => {
     for (const [sha256, bytes] of sizes) {
       await inFlight.room()
-      if (bytes !== null) inFlight.add(() => blocks.assertSize(sha256, bytes, signal))
+      if (bytes !== null) inFlight.run(() => blocks.assertSize(sha256, bytes, signal))
     }
   })
 }
@@ -78,7 +79,7 @@ export async function writeFiles(
       await (await disk.open(target, {create: true})).close()
       for (const [at, sha256] of stored.entries()) {
         await inFlight.room()
-        inFlight.add(async () => {
+        inFlight.run(async () => {
           const block = await blocks.read(sha256, signal)
           await withFile(disk, target, {}, (file) => file.write(block, at * blockBytes))
         })
@@ -95,37 +96,21 @@ function inside(directory: string, path: string): string {
 }
 
 /** Runs a few tasks at the same time, and remembers the first failure. */
-class InFlight {
-  readonly #running = new Set<Promise<void>>()
-  #failure: {readonly thrown: unknown} | null = null
-
+class InFlight extends RunningTasks {
   /** Runs `work`, and waits for the tasks that it has added, even if it fails. Throws its error, or else the first of a task. */
   static async during(work: (inFlight: InFlight) => Promise<void>): Promise<void> {
     const inFlight = new InFlight()
     try {
       await work(inFlight)
     } finally {
-      await Promise.all(inFlight.#running)
+      await inFlight.settled()
     }
-    inFlight.#check()
+    inFlight.throwIfFailed()
   }
 
   /** Resolves when another task may begin. Throws the first failure. */
   async room(): Promise<void> {
-    while (this.#running.size >= inFlightMax) await Promise.race(this.#running)
-    this.#check()
-  }
-
-  add(task: () => Promise<void>): void {
-    const running = task()
-      .catch((thrown: unknown) => {
-        this.#failure ??= {thrown}
-      })
-      .finally(() => this.#running.delete(running))
-    this.#running.add(running)
-  }
-
-  #check(): void {
-    if (this.#failure !== null) throw this.#failure.thrown
+    while (this.running.size >= inFlightMax) await Promise.race(this.running)
+    this.throwIfFailed()
   }
 }
