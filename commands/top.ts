@@ -36,7 +36,7 @@ STATE silent: the server has a lease but does not respond. ghost: partitions lis
       const {snapshot, routers} = await this.#read()
       return {...paneRows(pane, snapshot, routers), source: snapshot.metadata.place, warnings: []}
     }
-    await this.session.whileAsking(() => askForPasswords(this.session))
+    await this.session.onItsOwnTime(() => askForPasswords(this.session))
     const {sort, filter, color, words} = this.presentation
     await runTop({
       terminal: process,

@@ -85,7 +85,7 @@ export default class Wait extends BaseCommand<typeof Wait> {
       })
     }
     const read = async () => list(await this.session.readingAt(null))
-    return this.session.whileAsking(() =>
+    return this.session.onItsOwnTime(() =>
       waitFor(read, {
         until: gone ? null : (allOf([condition, equals('state', state)]) ?? 'true'),
         filter: this.#filter(),

@@ -26,7 +26,7 @@ export default class DocumentsUpsert extends DocumentsCommand<typeof DocumentsUp
 
   async run() {
     refuseFlags(this.typedFlags, ['filter', 'limit'])
-    const text = await this.session.whileAsking(() => textOf(this.args.json ?? '-', this.env.disk))
+    const text = await this.session.onItsOwnTime(() => textOf(this.args.json ?? '-', this.env.disk))
     const documents = documentsIn(text)
     const {calls, schema} = await this.open(this.args.space)
     const step = `write ${counted(documents.length, 'document')} to ${this.args.space}`

@@ -47,7 +47,7 @@ export default class MetaEdit extends BaseCommand<typeof MetaEdit> {
   }
 
   #edited(text: string, path: string): Promise<string> {
-    return this.session.whileAsking(() => editText(text, path, this.environment))
+    return this.session.onItsOwnTime(() => editText(text, path, this.environment))
   }
 }
 

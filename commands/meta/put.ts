@@ -39,7 +39,7 @@ export default class MetaPut extends BaseCommand<typeof MetaPut> {
     const {lease} = this.flags
     const prepared = await preparePut(await this.session.reading(), {
       key,
-      value: await this.session.whileAsking(() => contentOf(value, this.env.disk)),
+      value: await this.session.onItsOwnTime(() => contentOf(value, this.env.disk)),
       expectation: await this.#expectation(),
       lease: lease === undefined ? null : leaseId(lease),
     })

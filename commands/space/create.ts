@@ -31,7 +31,7 @@ export default class SpaceCreate extends RequestCommand<typeof SpaceCreate> {
 
   async run() {
     const {space, schema = '-'} = this.args
-    const text = await this.session.whileAsking(() => textOf(schema, this.env.disk))
+    const text = await this.session.onItsOwnTime(() => textOf(schema, this.env.disk))
     const body = text.startsWith('apiVersion: ') ? await jsonOfYaml(text) : text
     const name = spaceNamed(space)
     return this.flags.check ? this.#check(name, body) : this.ask(createSpace(name, body))

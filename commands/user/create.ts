@@ -18,7 +18,7 @@ export default class UserCreate extends RequestCommand<typeof UserCreate> {
   async run() {
     const {role, 'new-password-file': file = null} = this.flags
     const {name} = this.args
-    const password = await this.session.whileAsking(() =>
+    const password = await this.session.onItsOwnTime(() =>
       newPassword(name, {file, disk: this.env.disk, words: this.words}),
     )
     return this.ask(createUser(name, role, password))

@@ -20,7 +20,7 @@ export default class UserPasswd extends RequestCommand<typeof UserPasswd> {
   async run() {
     const {'new-password-file': file = null} = this.flags
     const {name} = this.args
-    const [requester, password] = await this.session.whileAsking(async () => [
+    const [requester, password] = await this.session.onItsOwnTime(async () => [
       await this.session.connections.credentials(),
       await newPassword(name, {file, disk: this.env.disk, words: this.words}),
     ])

@@ -68,7 +68,7 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
     void signals.first.then(() => ending.abort())
     try {
       const {catalogue} = this.words
-      return await this.session.whileAsking(() =>
+      return await this.session.onItsOwnTime(() =>
         runCapture(this.session, {
           path: this.args.file ?? null,
           ...bounds,

@@ -312,12 +312,7 @@ export class Session {
     return this.connections.maintenance()
   }
 
-  /** Suspends the command's timeout during a prompt. */
-  whileAsking<T>(question: () => Promise<T>): Promise<T> {
-    return this.#deadline.suspendedFor(question)
-  }
-
-  /** Suspends the command's timeout for a wait that has its own, which may be longer. */
+  /** Suspends the command's timeout during a prompt, or for a wait that has its own, which may be longer. */
   onItsOwnTime<T>(wait: () => Promise<T>): Promise<T> {
     return this.#deadline.suspendedFor(wait)
   }

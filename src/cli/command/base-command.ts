@@ -212,7 +212,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const cluster = await this.session.cluster()
     const {yes, confirm = null} = this.globals
     const protectedContext = isProtected ? context : null
-    await this.session.whileAsking(() => approve(plan, {yes, confirm, protectedContext, cluster, words: this.words}))
+    await this.session.onItsOwnTime(() => approve(plan, {yes, confirm, protectedContext, cluster, words: this.words}))
   }
 
   /** Shows rows as they arrive, until they end, the user interrupts, or `--timeout` is over. The returned result is empty. */
@@ -224,7 +224,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const {timeout = null} = this.globals
     const source = await this.session.connections.place()
     const options = {presentation: this.presentation, clock: this.env.clock, source, interrupt: this.#host.interrupt}
-    await this.session.whileAsking(() => streamRows(rows, view, {...options, forMs: timeout}))
+    await this.session.onItsOwnTime(() => streamRows(rows, view, {...options, forMs: timeout}))
     return {...shownRows([], view), isShown: true}
   }
 

@@ -23,7 +23,7 @@ export class EventTap {
   /** Follows the events after a revision, until the signal is aborted. */
   async follow(revision: number, signal: AbortSignal): Promise<void> {
     this.#lastRevision = revision
-    await this.session.whileAsking(async () => {
+    await this.session.onItsOwnTime(async () => {
       while (!signal.aborted) {
         await this.#followOnce(signal)
         await this.session.env.clock.sleep(retryMs, signal).catch(() => {})
