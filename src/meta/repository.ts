@@ -7,7 +7,7 @@
 import type {Alias} from '../entity/alias.js'
 import type {Db} from '../entity/db.js'
 import {type DbId, dbId, type NodeId, type PartitionId, type SpaceId} from '../entity/ids.js'
-import {parseJson, stringifyJson} from '../entity/json.js'
+import {isObject, parseJson, stringifyJson} from '../entity/json.js'
 import type {Partition} from '../entity/partition.js'
 import type {ReplicaChange} from '../entity/replica-change.js'
 import type {Role} from '../entity/role.js'
@@ -38,6 +38,16 @@ const text = new TextDecoder('utf-8', {fatal: true})
 /** Throws SyntaxError or TypeError if the value is not JSON in UTF-8. */
 export function decodeRecord<T>(value: Uint8Array): T {
   return parseJson(text.decode(value)) as T
+}
+
+/** A value that is no JSON object has no fields. */
+export function fieldsIn(value: Uint8Array): Readonly<Record<string, unknown>> {
+  try {
+    const record = decodeRecord(value)
+    return isObject(record) ? record : {}
+  } catch {
+    return {}
+  }
 }
 
 export function encodeRecord(value: unknown): string {

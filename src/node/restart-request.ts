@@ -1,7 +1,6 @@
-import type {RollingRestart} from '../entity/routine.js'
 import type {Log} from '../env/log.js'
 import type {Keys} from '../meta/keys.js'
-import {decodeRecord} from '../meta/repository.js'
+import {fieldsIn} from '../meta/repository.js'
 import type {MetaStore} from '../meta/store.js'
 
 /**
@@ -15,18 +14,11 @@ export async function watchRestartRequest(
   signal: AbortSignal,
   onAsked: () => void | Promise<void>,
 ): Promise<void> {
-  const isAsked = (value: Uint8Array) => {
-    try {
-      return decodeRecord<RollingRestart>(value).asked === instance
-    } catch {
-      return false
-    }
-  }
   for await (const message of store.watch(keys.restart, {signal})) {
     const written =
       message.type === 'snapshot' ? message.kvs : message.events.flatMap((one) => (one.type === 'put' ? one.kv : []))
     const latest = written.findLast(({key}) => key === keys.restart)
-    if (latest === undefined || !isAsked(latest.value)) continue
+    if (latest === undefined || fieldsIn(latest.value).asked !== instance) continue
     log.info('node.restart.asked', {instance})
     try {
       return await onAsked()

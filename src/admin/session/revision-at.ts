@@ -8,8 +8,8 @@
  */
 import {CodedError} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
+import {fieldsIn} from '../../meta/repository.js'
 import type {JournalledChange} from './changes/journal.js'
-import {fieldsIn} from './records/records.js'
 
 export interface RevisionSearch {
   /** Wall-clock milliseconds. */

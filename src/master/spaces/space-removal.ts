@@ -14,7 +14,7 @@ import type {PendingPartition, Removal} from '../../entity/removal.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {Space} from '../../entity/space.js'
 import type {Keys} from '../../meta/keys.js'
-import {decodeRecord, putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import {fieldsIn, putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {KeyValue, Operation} from '../../meta/store.js'
 import {amend, asRead, type ConditionalWrite, replacing} from '../amend.js'
 import {type Call, type Dependencies, wallSeconds} from '../dependencies.js'
@@ -163,7 +163,7 @@ export class SpaceRemoval {
     const then = keys.map((key): Operation => ({type: 'get', key}))
     const {results} = await this.dependencies.repository.store.transact({then}, call)
     const found = results.flatMap((result) => (result.type === 'get' && result.kv) || [])
-    return found.filter((kv) => (spaceNamedIn(kv) ?? space) === space)
+    return found.filter(({value}) => (fieldsIn(value).space_id ?? space) === space)
   }
 
   async #deleteRecords(space: SpaceId, keys: readonly string[], call: Call): Promise<void> {
@@ -234,14 +234,6 @@ export function withoutReplicas(pending: Removal['pending'], replicas: readonly 
   return pending
     .map((left) => ({...left, nodes: left.nodes.filter((node) => !done.has(replicaKey(left.partition, node)))}))
     .filter(({nodes}) => nodes.length > 0)
-}
-
-function spaceNamedIn({value}: KeyValue): SpaceId | undefined {
-  try {
-    return decodeRecord<Partial<Partition>>(value).space_id
-  } catch {
-    return undefined
-  }
 }
 
 function replicaKey(partition: PartitionId, node: NodeId): string {

@@ -53,13 +53,3 @@ export function named<Row>(
     hint: `vearchctl ${topic} list`,
   })
 }
-
-/** A value that is no JSON object has no fields. */
-export function fieldsIn(value: Uint8Array): Readonly<Record<string, unknown>> {
-  try {
-    const record = decodeRecord(value)
-    return isObject(record) ? record : {}
-  } catch {
-    return {}
-  }
-}

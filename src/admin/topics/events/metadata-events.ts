@@ -4,9 +4,9 @@
  */
 import {asText, isObject} from '../../../entity/json.js'
 import type {Keys} from '../../../meta/keys.js'
+import {fieldsIn} from '../../../meta/repository.js'
 import {type FieldChange, fieldChanges, recordChanges} from '../../session/changes/field-change.js'
 import {kindOf} from '../../session/records/record-kinds.js'
-import {fieldsIn} from '../../session/records/records.js'
 import type {ClusterEvent} from '../../snapshot/cluster-event.js'
 import type {KeyChange} from '../meta/watching.js'
 
