@@ -6,7 +6,7 @@
  * The result is the last revision at which no record is dated later than the given time. It may include a change
  * without a date that was made after that time, which commands point out.
  */
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, tolerating} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import {fieldsIn} from '../../meta/repository.js'
 import type {JournalledChange} from './changes/journal.js'
@@ -43,10 +43,7 @@ export async function revisionAt({timeMs, readingAt, journal}: RevisionSearch): 
  */
 export async function revisionBefore(search: RevisionSearch): Promise<number | null> {
   const {timeMs, readingAt, journal} = search
-  const upper = await revisionAt(search).catch((thrown: unknown) => {
-    if (isWithoutHistory(thrown)) return null
-    throw thrown
-  })
+  const upper = await orIfNoHistory(revisionAt(search), null)
   if (upper === null) return null
   const [least] = journalBounds(journal, timeMs, upper)
   const dateMs = await latestDate(await readingAt(upper))
@@ -57,8 +54,8 @@ export async function revisionBefore(search: RevisionSearch): Promise<number | n
 }
 
 /** A backup contains only its own revision. */
-function isWithoutHistory(thrown: unknown): boolean {
-  return thrown instanceof CodedError && ['META_COMPACTED', 'NOT_FOUND'].includes(thrown.errorName)
+function orIfNoHistory<T, const Otherwise>(read: Promise<T>, otherwise: Otherwise): Promise<T | Otherwise> {
+  return read.catch(tolerating('META_COMPACTED', otherwise)).catch(tolerating('NOT_FOUND', otherwise))
 }
 
 /** Binary search for the revision before the first one for which `holds` is true; at least `least`. */
@@ -94,12 +91,7 @@ function journalBounds(
 type LatestDate = number | null | 'compacted'
 
 async function latestAt(revision: number, readingAt: RevisionSearch['readingAt']): Promise<LatestDate> {
-  try {
-    return await latestDate(await readingAt(revision))
-  } catch (thrown) {
-    if (isWithoutHistory(thrown)) return 'compacted'
-    throw thrown
-  }
+  return orIfNoHistory(readingAt(revision).then(latestDate), 'compacted')
 }
 
 /** The latest date in wall-clock milliseconds; null if there is none. */

@@ -22,10 +22,7 @@ async function makeOne(path: string): Promise<void> {
     await mkdir(path)
     await syncPath(dirname(path))
   } catch (thrown) {
-    const isDirectory = await stat(path).then(
-      (found) => found.isDirectory(),
-      () => false,
-    )
-    if (!isDirectory || (thrown as NodeJS.ErrnoException).code === 'EIO') throw thrown
+    const found = await stat(path).catch(() => null)
+    if (!found?.isDirectory() || (thrown as NodeJS.ErrnoException).code === 'EIO') throw thrown
   }
 }

@@ -54,11 +54,9 @@ async function onlyOwner(directory: string): Promise<number | null> {
   return owners.size === 1 ? ([...owners][0] ?? null) : null
 }
 
-const uidOf = (path: string) =>
-  stat(path).then(
-    ({uid}) => uid,
-    () => null,
-  )
+async function uidOf(path: string): Promise<number | null> {
+  return (await stat(path).catch(() => null))?.uid ?? null
+}
 
 async function nameOf(uid: number): Promise<string> {
   const users = await readFile('/etc/passwd', 'utf8').catch(() => '')

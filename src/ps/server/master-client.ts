@@ -60,9 +60,16 @@ export class MasterClient {
     const answered = new AbortController()
     const anySignal = AbortSignal.any([signal, answered.signal])
     const calls: Promise<MasterAnswer | null>[] = []
+    /** Returns null, and adds the reason to `failures`, if the master gives no answer. */
+    const attempt = async (master: string) => {
+      const answer = await this.#ask(master, path, body, anySignal).catch(networkReason)
+      if (typeof answer !== 'string') return answer
+      failures.push(`${master}: ${answer}`)
+      return null
+    }
     try {
       for (const {address, api_port} of this.masters) {
-        calls.push(this.#try(`${address}:${api_port}`, path, body, anySignal, failures))
+        calls.push(attempt(`${address}:${api_port}`))
         const isLast = calls.length === this.masters.length
         const waiting = isLast ? [] : [this.clock.sleep(hedgeAfterMs, anySignal).catch(() => null)]
         const answer = (await Promise.race([firstOf(calls), ...waiting])) ?? null
@@ -76,24 +83,6 @@ export class MasterClient {
       outcome: 'unknown',
       retryable: true,
     })
-  }
-
-  /** Returns null, and adds the reason to `failures`, if the master gives no answer. */
-  async #try(
-    master: string,
-    path: string,
-    body: unknown,
-    signal: AbortSignal,
-    failures: string[],
-  ): Promise<MasterAnswer | null> {
-    try {
-      const answer = await this.#ask(master, path, body, signal)
-      if (typeof answer !== 'string') return answer
-      failures.push(`${master}: ${answer}`)
-    } catch (thrown) {
-      failures.push(`${master}: ${networkReason(thrown)}`)
-    }
-    return null
   }
 
   /** Returns the answer, or a text that says why there is none. */
