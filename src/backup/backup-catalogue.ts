@@ -1,6 +1,6 @@
 /** Writes, reads, checks and lists the backups in a storage. */
 
-import {createHash} from 'node:crypto'
+import {hash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
 import {encodeJson, isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {getOrMake} from '../entity/maps.js'
@@ -48,7 +48,7 @@ const written = /^\{"format":(\d{1,9}),"sha256":"([0-9a-f]{64})","(\w+)":(.*)\}$
 /** Writes JSON that has the value under the name `field`, with its format and checksum. */
 export function writeSealedRecord(store: ObjectStore, key: string, field: string, value: unknown): Promise<void> {
   const body = stringifyJson(value)
-  const text = `{"format":${format},"sha256":"${sha256Of(body)}","${field}":${body}}`
+  const text = `{"format":${format},"sha256":"${hash('sha256', body)}","${field}":${body}}`
   return store.write(key, new TextEncoder().encode(text))
 }
 
@@ -63,7 +63,7 @@ export async function readSealedRecord<T>(store: ObjectStore, key: string, field
   if (content === null) return null
   const [, found = '0', sha256, name, body = ''] = written.exec(new TextDecoder().decode(content)) ?? []
   if (Number(found) > format) throw tooNew(`${key} in ${store.place}`, Number(found), format)
-  if (name === field && sha256Of(body) === sha256) return parseJson(body) as T
+  if (name === field && hash('sha256', body) === sha256) return parseJson(body) as T
   throw changedObject(store, key)
 }
 
@@ -193,8 +193,4 @@ export async function* backupFaults(
 export function damageOnly(thrown: unknown): CodedError {
   if (thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT') return thrown
   throw thrown
-}
-
-function sha256Of(text: string): string {
-  return createHash('sha256').update(text).digest('hex')
 }

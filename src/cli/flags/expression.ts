@@ -117,8 +117,6 @@ function stepInto(value: unknown, step: string | number): unknown {
 }
 
 /** Undefined if `of` is no object or only inherits the name. */
-export function ownValue<T>(of: Readonly<Record<string, T>>, name: string): T | undefined
-export function ownValue(of: unknown, name: string): unknown
 export function ownValue(of: unknown, name: string): unknown {
   return typeof of === 'object' && of !== null && Object.hasOwn(of, name) ? Reflect.get(of, name) : undefined
 }

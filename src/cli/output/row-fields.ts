@@ -4,6 +4,7 @@
  */
 
 import {nearestName} from '../../config/nearest.js'
+import {ownField} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {
@@ -22,7 +23,7 @@ export type NamedColumn<Row> = readonly [name: string, column: Column<Row>]
 
 /** Errors: USAGE for a name that is neither a column nor a field of any row. */
 export function columnNamed<Row>(name: string, rows: readonly Row[], {columns}: View<Row>): NamedColumn<Row> {
-  const column = ownValue(columns, name.toLowerCase())
+  const column = ownField(columns, name.toLowerCase())
   if (column !== undefined) return [name.toLowerCase(), column]
   const path = parseExpression(name)
   const [root] = rootNames(path)
@@ -69,7 +70,7 @@ function compare(a: unknown, b: unknown, texts: Intl.Collator): number {
 /** Prefers the field of the row to the column, because a column may contain formatted text. */
 function fieldOf<Row>(row: Row, name: string, {columns}: View<Row>): unknown {
   const own = ownValue(row, name)
-  return own === undefined ? ownValue(columns, name.toLowerCase())?.get(row) : own
+  return own === undefined ? ownField(columns, name.toLowerCase())?.get(row) : own
 }
 
 function requireNames<Row>(expression: Expression, rows: readonly Row[], {columns}: Pick<View<Row>, 'columns'>): void {

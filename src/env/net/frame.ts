@@ -31,16 +31,13 @@ export function writeFrameHeader(target: Buffer, offset: number, id: number, kin
  * own size, so that each byte is copied at most once.
  */
 export class FrameParser {
-  /** Raised after the peer has authenticated: until then it can make this process buffer only a small frame. */
-  frameBytesMax: number
   readonly #lengthSoFar = Buffer.alloc(lengthBytes)
   #lengthDone = 0
   #body: Buffer | null = null
   #bodyDone = 0
 
-  constructor(limit: number = frameBytesMax) {
-    this.frameBytesMax = limit
-  }
+  /** `frameBytesMax` is raised after the peer has authenticated: until then it can make this process buffer only a small frame. */
+  constructor(public frameBytesMax: number) {}
 
   /**
    * Calls `onFrame` for each frame that `chunk` completes. Throws RPC_PARAM_ERROR for a length that no frame can have.

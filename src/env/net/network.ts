@@ -6,7 +6,8 @@
  * connection on either side), `tls.ts`.
  */
 
-import {connect, createServer} from 'node:net'
+import {once} from 'node:events'
+import {type AddressInfo, connect, createServer} from 'node:net'
 import {
   type ConnectionOptions,
   connect as connectTls,
@@ -75,26 +76,21 @@ export const systemNetwork: Network = {
     const socket = tls === undefined ? connect(address) : connectTls({...tls, ...address})
     return socket.setNoDelay(true)
   },
-  listen({host, port}, {tls, connectionsMax, onTrouble}, accept) {
+  async listen({host, port}, {tls, connectionsMax, onTrouble}, accept) {
     const secured = tls === undefined ? null : createTlsServer({...tls, noDelay: true}, accept)
     tls?.onRenewed?.((context) => secured?.setSecureContext({...tls, ...context}))
     const server = secured ?? createServer({noDelay: true}, accept)
     server.maxConnections = connectionsMax
     server.on('tlsClientError', onTrouble)
-    return new Promise((resolve, reject) => {
-      const refused = (error: NodeJS.ErrnoException) => reject(listenError(error, host, port))
-      server.once('error', refused)
-      server.listen({host, port}, () => {
-        server.off('error', refused)
-        // later errors concern a single connection, for which no file descriptor was left
-        server.on('error', onTrouble)
-        const address = server.address()
-        resolve({
-          port: typeof address === 'object' && address !== null ? address.port : port,
-          close: () => new Promise((closed) => server.close(() => closed())),
-        })
-      })
+    await once(server.listen({host, port}), 'listening').catch((error: NodeJS.ErrnoException) => {
+      throw listenError(error, host, port)
     })
+    // later errors concern a single connection, for which no file descriptor was left
+    server.on('error', onTrouble)
+    return {
+      port: (server.address() as AddressInfo).port,
+      close: () => new Promise((closed) => server.close(() => closed())),
+    }
   },
 }
 

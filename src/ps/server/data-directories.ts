@@ -3,7 +3,7 @@ import type {DirectoryLock} from '../../env/process/directory-lock.js'
 
 /** The node's data directories, locked for this process. A refused start removes the directories that it created. */
 export class DataDirectories {
-  #locks: DirectoryLock[] = []
+  readonly #locks: DirectoryLock[] = []
 
   constructor(
     private readonly disk: Disk,
@@ -27,8 +27,6 @@ export class DataDirectories {
 
   /** Idempotent. */
   async release(): Promise<void> {
-    const locks = this.#locks
-    this.#locks = []
-    for (const lock of locks) await lock.release()
+    for (const lock of this.#locks.splice(0)) await lock.release()
   }
 }

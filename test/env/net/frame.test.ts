@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
-import {FrameParser, frameHeaderBytes, writeFrameHeader} from '../../../src/env/net/frame.js'
+import {FrameParser, frameBytesMax, frameHeaderBytes, writeFrameHeader} from '../../../src/env/net/frame.js'
 import {property} from '../../harness/property.js'
 
 const frame = fc.record({
@@ -22,7 +22,7 @@ describe('the frame parser', () => {
     [fc.array(frame, {maxLength: 6}), cuts],
     (frames, lengths) => {
       const stream = Buffer.concat(frames.map(encode))
-      const parser = new FrameParser()
+      const parser = new FrameParser(frameBytesMax)
       const found: unknown[] = []
       for (let at = 0, cut = 0; at < stream.length; cut++) {
         const length = lengths[cut % lengths.length] ?? 1
