@@ -3,6 +3,7 @@ import {jsonOrNull} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import type {PartitionInfo, QuarantinedReplica, ServerStats} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
+import type {PsMethod, PsRequest} from '../../rpc/ps-api.js'
 import {type Call, type Dependencies, liveServers} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from './partition-servers.js'
 
@@ -32,9 +33,7 @@ export class Servers {
   async list(ids: readonly number[], call: Call): Promise<ServerList> {
     const live = await liveServers(this.dependencies, call)
     const wanted = ids.length === 0 ? live : live.filter(({name}) => ids.includes(name))
-    const outcomes = await onEach(wanted, (server) =>
-      callServer(this.dependencies, server, 'partitionInfo', {partitionIds: [], detail: false}, call, reportTimeoutMs),
-    )
+    const outcomes = await this.#ask(wanted, 'partitionInfo', {partitionIds: [], detail: false}, call)
     const servers = outcomes.map(
       (one): ServerReport =>
         one.ok ? {server: one.item, partitions: one.value.partitions} : {server: one.item, error: one.error.message},
@@ -44,10 +43,7 @@ export class Servers {
 
   /** Lists the replicas that live servers have quarantined instead of deleting them. */
   async quarantined(call: Call): Promise<QuarantineList> {
-    const live = await liveServers(this.dependencies, call)
-    const outcomes = await onEach(live, (server) =>
-      callServer(this.dependencies, server, 'asideReplicas', {}, call, reportTimeoutMs),
-    )
+    const outcomes = await this.#ask(await liveServers(this.dependencies, call), 'asideReplicas', {}, call)
     const replicas = outcomes.flatMap((one) =>
       one.ok ? one.value.replicas.map((replica) => ({node_id: one.item.name, ...replica})) : [],
     )
@@ -57,10 +53,7 @@ export class Servers {
 
   /** A server that does not answer is listed with status 500 and its error. */
   async stats(call: Call): Promise<ServerStats[]> {
-    const live = await liveServers(this.dependencies, call)
-    const outcomes = await onEach(live, (server) =>
-      callServer(this.dependencies, server, 'stats', {}, call, reportTimeoutMs),
-    )
+    const outcomes = await this.#ask(await liveServers(this.dependencies, call), 'stats', {}, call)
     return outcomes.map((one) => (one.ok ? one.value : {...noStats, ip: one.item.ip, err: one.error.message}))
   }
 
@@ -93,6 +86,10 @@ export class Servers {
     const {store, routers, keys} = this.dependencies.view
     const {kvs} = await store.range(keys.startedRouterPrefix, {signal})
     return kvs.map(({key}) => key.slice(keys.startedRouterPrefix.length)).filter((address) => !routers.has(address))
+  }
+
+  #ask<M extends PsMethod>(servers: readonly Server[], method: M, request: PsRequest<M>, call: Call) {
+    return onEach(servers, (server) => callServer(this.dependencies, server, method, request, call, reportTimeoutMs))
   }
 }
 
