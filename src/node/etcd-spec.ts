@@ -9,7 +9,7 @@
 
 import {isIP} from 'node:net'
 import {join} from 'node:path'
-import type {Config, MasterConfig, TlsConfig} from '../config/config.js'
+import type {Config, TlsConfig} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {metadataLogin} from './metadata-login.js'
@@ -79,15 +79,14 @@ export function etcdSpecFor(config: Config, masterName: string, dataDir?: string
     bindHost: isIP(master.address) === 0 ? '0.0.0.0' : master.address,
     clientPort: master.etcd_client_port,
     peerPort: master.etcd_peer_port,
-    initialCluster: config.masters.map((each) => ({name: each.name, peerUrl: peerUrl(each)})),
+    initialCluster: config.masters.map((each) => ({
+      name: each.name,
+      peerUrl: urlOf(each.address, each.etcd_peer_port),
+    })),
     token: config.global.name,
     clusterState: master.cluster_state,
     ...(login === null || login.isSignkey ? {} : {user: login.user, password: login.password}),
   }
-}
-
-function peerUrl({address, etcd_peer_port}: MasterConfig): string {
-  return urlOf(address, etcd_peer_port)
 }
 
 export function withTls(spec: EtcdSpec, isEncrypted: boolean): EtcdSpec {

@@ -36,8 +36,6 @@ export class InFlight<Value extends object> {
 
   /** A copy, so values may be added and taken in a loop over it. */
   values(): Value[] {
-    const values: Value[] = []
-    for (const {value} of this.#boxes.values()) values.push(value as Value)
-    return values
+    return [...this.#boxes.values()].map(({value}) => value as Value)
   }
 }

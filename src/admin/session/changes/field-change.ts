@@ -56,15 +56,10 @@ function decoded(value: Uint8Array | null): unknown {
 
 /** Maps the elements of a list by id or name; null if an element has neither, or if two are equal. */
 function byName(list: unknown): ReadonlyMap<string, unknown> | null {
-  if (!Array.isArray(list) || list.length === 0) return null
-  const named = new Map<string, unknown>()
-  for (const element of list) {
-    if (!isObject(element)) return null
-    const name = element.id ?? element.name
-    if (name === undefined || named.has(String(name))) return null
-    named.set(String(name), element)
-  }
-  return named
+  if (!Array.isArray(list) || list.length === 0 || !list.every(isObject)) return null
+  const names = list.map(({id, name}) => id ?? name)
+  const named = new Map(list.map((element, at) => [String(names[at]), element]))
+  return names.includes(undefined) || named.size < list.length ? null : named
 }
 
 function shown(value: unknown, field: string): unknown {

@@ -95,11 +95,6 @@ export async function compareDocuments(
 function outcomeOf(digests: readonly RangeDigest[]): 'equal' | 'different' | 'unsettled' {
   const [first] = digests
   if (digests.every(({digest}) => digest === first?.digest)) return 'equal'
-  const byApplied = new Map<number, string>()
-  for (const {applied, digest} of digests) {
-    const known = byApplied.get(applied)
-    if (known !== undefined && known !== digest) return 'different'
-    byApplied.set(applied, digest)
-  }
-  return 'unsettled'
+  const contradicts = (a: RangeDigest, b: RangeDigest) => a.applied === b.applied && a.digest !== b.digest
+  return digests.some((a) => digests.some((b) => contradicts(a, b))) ? 'different' : 'unsettled'
 }
