@@ -24,16 +24,20 @@ export async function recordsUnder(meta: MetaReading, prefixes: readonly string[
 
 /** For commands that cannot continue without this record. Errors: DATA_CORRUPT if it is not a JSON object. */
 export function readableRecord({key, value}: Pick<KeyValue, 'key' | 'value'>): Readonly<Record<string, unknown>> {
-  let reason = 'not a JSON object'
-  try {
-    const record = decodeRecord<unknown>(value)
-    if (isObject(record)) return record
-  } catch (thrown) {
-    reason = (thrown as Error).message
-  }
+  const reason = reasonBroken({value})
+  if (reason === null) return decodeRecord(value)
   throw new CodedError('DATA_CORRUPT', sentence`${key} cannot be read: ${reason}`, {
     hint: shellCommand`vearchctl meta get ${key} --raw`,
   })
+}
+
+/** Null if the value is a JSON object. */
+export function reasonBroken({value}: Pick<KeyValue, 'value'>): string | null {
+  try {
+    return isObject(decodeRecord(value)) ? null : 'not a JSON object'
+  } catch (thrown) {
+    return (thrown as Error).message
+  }
 }
 
 export function brokenWarnings({broken}: Metadata): Text[] {

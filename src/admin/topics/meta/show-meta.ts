@@ -18,6 +18,7 @@ import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
 import {asWritten} from '../../session/records/metadata-reader.js'
 import {isJsonKind, kindOf, type MetaKind, prefixOf} from '../../session/records/record-kinds.js'
+import {reasonBroken} from '../../session/records/records.js'
 
 export interface KindSummary {
   readonly kind: string
@@ -165,14 +166,6 @@ function metaRecord(kv: KeyValue, kind: string): MetaRecord {
 export function shownValue(keys: Keys, key: string, value: Uint8Array): unknown {
   const record = metaRecord(asWritten(key, value), kindOf(keys.parse(key)))
   return record.broken === null ? record.value : (record.raw ?? '(hidden)')
-}
-
-function reasonBroken({value}: KeyValue): string | null {
-  try {
-    return isObject(decodeRecord(value)) ? null : 'not a JSON object'
-  } catch (thrown) {
-    return (thrown as Error).message
-  }
 }
 
 function withoutPasswords(value: unknown): unknown {
