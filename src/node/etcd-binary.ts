@@ -52,9 +52,8 @@ export async function etcdVersion(binary: string): Promise<EtcdVersion> {
 export async function diesWithParent(): Promise<readonly string[]> {
   const prefix = ['setpriv', '--pdeathsig', 'KILL', '--']
   const [command = '', ...rest] = prefix
-  const works = await run(command, [...rest, 'true']).then(
-    () => true,
-    () => false,
+  return run(command, [...rest, 'true']).then(
+    () => prefix,
+    () => [],
   )
-  return works ? prefix : []
 }

@@ -80,12 +80,11 @@ export class LiveCluster {
   async #checkStore(store: MetaStore): Promise<void> {
     const {signal} = this.#stopping
     while (!signal.aborted) {
-      const isUp = await store.status({signal, timeoutMs: checkTimeoutMs}).then(
-        () => true,
-        () => false,
+      const state: LiveState = await store.status({signal, timeoutMs: checkTimeoutMs}).then(
+        () => 'up',
+        () => 'down',
       )
       if (signal.aborted) return
-      const state = isUp ? 'up' : 'down'
       if (state !== this.#state) {
         this.#state = state
         this.onChange()

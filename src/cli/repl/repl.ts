@@ -221,10 +221,7 @@ class Repl {
     const context = target?.context ?? null
     this.#target = target
     this.#cluster.follow(target)
-    this.#contextNames = await contexts.all().then(
-      (all) => [...all.keys()],
-      () => [],
-    )
+    this.#contextNames = [...(await contexts.all().catch(() => new Map<string, never>())).keys()]
     if (context !== this.#context) {
       await this.#history.flush()
       this.#history = new History(stateDirectory, context, env)

@@ -1,7 +1,7 @@
 /** Predicts the next actions of Vearch's automatic jobs after a restoration: which data they would delete, and where. */
 
 import {Buffer} from 'node:buffer'
-import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import type {NodeId} from '../../../entity/ids.js'
 import {ContentReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {type AutomaticAction, type Loss, nextAutomaticActions} from '../../plan/blast-radius.js'
@@ -84,8 +84,6 @@ function nameOf(action: AutomaticAction): string {
 }
 
 function subjectOf(action: AutomaticAction): string {
-  const ofPartition = (id: PartitionId) => `partition ${id}`
-  if (action.does !== 'delete space') return ofPartition(action.partition)
-  const {space, partitions} = action
-  return `space ${space} (${partitions.map(ofPartition).join(', ')})`
+  if (action.does !== 'delete space') return `partition ${action.partition}`
+  return `space ${action.space} (${action.partitions.map((id) => `partition ${id}`).join(', ')})`
 }

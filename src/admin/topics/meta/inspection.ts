@@ -34,13 +34,9 @@ export async function inspectFile({env: {disk}, target}: Session, path: string):
 
 function clusterIn({kvs}: MetaContent, cluster: string) {
   const clusterKeys = new Keys(cluster)
-  let [keys, bytes, broken, lastChange] = [0, 0, 0, 0]
-  for (const kv of kvs.values()) {
-    if (!kv.key.startsWith(clusterKeys.all)) continue
-    keys += 1
-    bytes += kv.key.length + kv.value.length
-    if (valueFault(clusterKeys, kv) !== null) broken += 1
-    lastChange = Math.max(lastChange, kv.modRevision)
-  }
-  return {cluster, keys, bytes, broken, lastChange}
+  const own = [...kvs.values()].filter(({key}) => key.startsWith(clusterKeys.all))
+  const bytes = own.reduce((sum, {key, value}) => sum + key.length + value.length, 0)
+  const broken = own.filter((kv) => valueFault(clusterKeys, kv) !== null).length
+  const lastChange = own.reduce((last, {modRevision}) => Math.max(last, modRevision), 0)
+  return {cluster, keys: own.length, bytes, broken, lastChange}
 }
