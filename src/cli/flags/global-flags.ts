@@ -35,7 +35,8 @@ const endpoints = custom<string[]>({
 const pointInTime = custom<string>({
   helpValue: 'REVISION|TIME',
   parse: async (text) => {
-    if (/^[1-9]\d{0,15}$/.test(text) || timeNamed(text, 0) !== null) return text
+    // Only the form is checked here, so any recent time can stand for now.
+    if (/^[1-9]\d{0,15}$/.test(text) || timeNamed(text, Date.UTC(2030, 0)) !== null) return text
     throw new CodedError('USAGE', sentence`--at ${text} is neither a revision nor a time`, {
       hint: sentence`examples: 88, 2h-ago, 14:02, 2026-08-01T14:02`,
     })
