@@ -8,7 +8,8 @@ import type {Session} from '../../../src/admin/session/session.js'
 import {bundledSnapshot, bundleLines} from '../../../src/admin/snapshot/bundle/bundle.js'
 import {type Redaction, StrictRedaction, secretsHidden} from '../../../src/admin/snapshot/bundle/redaction.js'
 import type {ClusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
-import {dbId, nodeId} from '../../../src/entity/ids.js'
+import {dbId, nodeId, spaceId} from '../../../src/entity/ids.js'
+import type {Space} from '../../../src/entity/space.js'
 import {systemDisk} from '../../../src/env/disk.js'
 import {ClusterFixture, keys, routerAnswer} from '../cluster-fixture.js'
 
@@ -179,4 +180,15 @@ test('strict redaction hides the IPv6 address of a server in an error, where it 
   for (const kv of cluster.kvs()) redaction.record(keys, kv)
   expect(redaction.said('call_rpcclient_failed:fd00::11:8081: no connection')).toMatch(/^\w+:host\d+:8081: no/)
   expect(redaction.said('fd00::11')).not.toBe(`${redaction.said('fd00::1')}1`)
+})
+
+test('a space that only a server knows is redacted like a record', async () => {
+  const cluster = named()
+  const recorded = cluster.snapshot().metadata.spaces.values().next().value?.value as Space
+  const field_changes = {version: 2, added: {salary: 1}, dropped_vectors: {iris: 2}}
+  const space = {...recorded, id: spaceId(9), name: 'patients', desc: 'of the clinic', field_changes}
+  cluster.otherSpaces.set(1, [{space, partitionIds: []}])
+  const secrets = /patients|clinic|salary|iris/g
+  expect((await bundleOf(cluster, secretsHidden)).text.match(secrets)).toHaveLength(4)
+  expect((await bundleOf(cluster, new StrictRedaction())).text.match(secrets)).toBeNull()
 })

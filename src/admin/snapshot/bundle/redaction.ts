@@ -58,7 +58,7 @@ const nameFields = new Set([
   'ps',
 ])
 /** Fields that hold an object whose keys are names. */
-const namedFields = new Set(['space_properties', 'index_build_state'])
+const namedFields = new Set(['space_properties', 'index_build_state', 'added', 'dropped_vectors'])
 /**
  * Fields with values from a fixed vocabulary, which are kept even if a user chose the same word as a name. Outside
  * records such a field may contain an address.
@@ -155,8 +155,6 @@ export class StrictRedaction implements Redaction {
     if (kind === 'dbName' || kind === 'router' || kind === 'duty') return this.#placeholderFor(text)
     try {
       const value = parseJson(text)
-      if (kind === 'deletion' && isObject(value) && isObject(value.space))
-        return stringifyJson(this.#redact({...value, space: {...value.space, ...withoutRemarks(value.space)}}, true))
       if (isObject(value) && hasRemarks(parsed)) {
         return stringifyJson({...(this.#redact(value, true) as object), ...withoutRemarks(value)})
       }
@@ -184,6 +182,9 @@ export class StrictRedaction implements Redaction {
     }
     if (Array.isArray(value)) return value.map((element) => this.#redact(element, isRecord, field))
     if (!isObject(value)) return value
+    // The record of a space also stands in that of its deletion, and in the reports of servers.
+    if (field === 'space' && 'fields' in value)
+      return {...(this.#redact(value, true) as object), ...withoutRemarks(value)}
     const isNamed = namedFields.has(field)
     return Object.fromEntries(
       Object.entries(value).map(([name, inner]) => [
