@@ -259,6 +259,8 @@ test('an interrupted command says that its backup goes on', async () => {
   expect((await cli('backup', 'create', 'db/golden', '--to', join(home, 'slow'))).body.error?.message).toContain(
     'is running',
   )
+  // It would keep other partitions of its servers from being backed up.
+  expect((await cli('tasks', 'cancel', 'backup:db/golden')).code).toBe(0)
 })
 
 test('the backups and the log of a deleted space do not expire with those of a new one of its name', async () => {
