@@ -19,7 +19,7 @@ import {outvotedReplicas} from '../snapshot/divergence.js'
 import {idsInUse} from '../snapshot/ids-in-use.js'
 import {docsOf, hasLostMajority, intendedReplicas, type ObservedPartition} from '../snapshot/observed-partition.js'
 import {damagedReplicas, hasReport, lastOpenReplica, rescueCommand, soundReplicas} from '../snapshot/replica-facts.js'
-import {storedSpaces} from '../snapshot/stored-spaces.js'
+import {outdatedRecords} from '../snapshot/stored-spaces.js'
 import {withPlacement} from './placements.js'
 import {blockedBy, type Plan} from './plan.js'
 import {type DraftOptions, PlanDraft} from './plan-draft.js'
@@ -256,11 +256,10 @@ function dropPartition(draft: PlanDraft, finding: Finding): void {
   draft.write(record.key, stringifyJson(record.value), null)
 }
 
-/** Servers ignore a record of a lower version than theirs. */
+/** Copies the servers' fields into the record, and raises its version above theirs, because they ignore a lower one. */
 function takeFields(draft: PlanDraft, {subject}: Finding): void {
-  for (const {space} of storedSpaces(draft.snapshot)) {
-    const record = draft.snapshot.metadata.spaces.get(space.id)
-    if (record === undefined || spaceName(draft.snapshot, record.value) !== subject.name) continue
+  for (const {name, record, space} of outdatedRecords(draft.snapshot)) {
+    if (name !== subject.name) continue
     const {fields, space_properties, indexes = [], field_changes} = space
     const taken = {fields, space_properties, indexes, ...(field_changes && {field_changes})}
     rewrite(draft, record, ({version}) => ({...taken, version: Math.max(version, space.version) + 1}))

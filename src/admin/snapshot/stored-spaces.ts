@@ -3,8 +3,8 @@ import type {PartitionId} from '../../entity/ids.js'
 import {groupBy} from '../../entity/maps.js'
 import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import type {PendingPartition} from '../../entity/removal.js'
-import {isSameSpace, type Space} from '../../entity/space.js'
-import type {ClusterSnapshot} from './cluster-snapshot.js'
+import {fieldsVersionOf, isSameSpace, type Space} from '../../entity/space.js'
+import {type ClusterSnapshot, spaceName} from './cluster-snapshot.js'
 
 export interface StoredSpace {
   /** The newest record that a server has. */
@@ -34,4 +34,13 @@ export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpa
     const former = [...unlisted].map((partition) => ({partition, nodes: holders(partition), unused: true as const}))
     return {space: {...space, partitions}, lacking: lacking.map(({id}) => id), former}
   })
+}
+
+/** The records in the metadata that have older fields than `space`, which a server has stored. */
+export function* outdatedRecords(snapshot: ClusterSnapshot) {
+  for (const {space} of storedSpaces(snapshot)) {
+    const record = snapshot.metadata.spaces.get(space.id)
+    if (record && isSameSpace(record.value, space) && fieldsVersionOf(record.value) < fieldsVersionOf(space))
+      yield {name: spaceName(snapshot, record.value), record, space}
+  }
 }

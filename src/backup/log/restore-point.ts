@@ -40,7 +40,7 @@ export async function restorePoint(
   if (backup !== undefined && run !== undefined) return {backup, run}
   const earlier = backups.findLast(({ended}) => ended <= at * 1_000)
   // A later space of the same name has other documents.
-  const own = backups.filter(({space}) => isSameSpace(space, (earlier ?? {space}).space))
+  const own = backups.filter(({space}) => earlier === undefined || isSameSpace(space, earlier.space))
   const bounds = own.flatMap(periodsOf).flat()
   const nearest = [Math.max(...bounds.filter((one) => one < at)), Math.min(...bounds.filter((one) => one > at))]
   const possible = nearest.filter(Number.isFinite).map(secondText).join(' or ')

@@ -1,8 +1,6 @@
 import {shellCommand} from '../../../entity/shell-word.js'
-import {fieldsVersionOf, isSameSpace} from '../../../entity/space.js'
 import {texts} from '../../messages/message.js'
-import {spaceName} from '../../snapshot/cluster-snapshot.js'
-import {storedSpaces} from '../../snapshot/stored-spaces.js'
+import {outdatedRecords} from '../../snapshot/stored-spaces.js'
 import {doctorCheck, ofSpace, recordEvidence} from '../finding.js'
 
 const say = texts({VC195: 'its servers have newer fields than its record: {fields}'})
@@ -16,11 +14,7 @@ export const vc195 = doctorCheck({
     'The record is from before a change of fields, as after the restore of older metadata. Requests do not see the fields that were added since. Repair this before you change any field, because that would delete their values.',
   needs: ['metadata', 'nodes'],
   *check(snapshot) {
-    for (const {space} of storedSpaces(snapshot)) {
-      const record = snapshot.metadata.spaces.get(space.id)
-      if (record === undefined || !isSameSpace(record.value, space)) continue
-      if (fieldsVersionOf(space) <= fieldsVersionOf(record.value)) continue
-      const name = spaceName(snapshot, record.value)
+    for (const {name, record, space} of outdatedRecords(snapshot)) {
       yield {
         subject: ofSpace(name),
         message: say('VC195', {fields: Object.keys(space.space_properties)}),

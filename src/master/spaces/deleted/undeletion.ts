@@ -1,14 +1,13 @@
 /** Brings a deleted space or date range back, or purges it, on request. */
 import type {Db} from '../../../entity/db.js'
 import type {DeletionRecord} from '../../../entity/deletion.js'
-import {nameFault} from '../../../entity/names.js'
 import {everyPartition, inDb, partitionChangeUnderWay, withPartitions} from '../../../entity/partition-change.js'
 import {inOrder, newRangesFault, rangeParts} from '../../../entity/partition-rule.js'
 import type {PartitionRange, Space} from '../../../entity/space.js'
 import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
 import {amend, type ConditionalWrite} from '../../amend.js'
-import {type Call, type Dependencies, findDb, findSpace, spaceOrNull} from '../../dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace, requireValidName, spaceOrNull} from '../../dependencies.js'
 import type {Aliases} from '../aliases.js'
 import {replicasOf} from '../space-removal.js'
 import type {Deletions} from './deletions.js'
@@ -95,8 +94,7 @@ export class Undeletion {
     const {keys} = this.dependencies.repository
     const {space: was, config, aliases} = deletion
     const {id: db_id, name: dbName} = db.value
-    const fault = name === was.name ? null : nameFault('space', name)
-    if (fault !== null) throw paramError(fault)
+    if (name !== was.name) requireValidName('space', name)
     if ((await spaceOrNull(this.dependencies, db.value, name, call)) !== null)
       throw new CodedError(
         'SPACE_EXIST',
