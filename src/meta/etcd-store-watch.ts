@@ -5,7 +5,7 @@
  * - Only delivered events advance the position, so a stream that drops at any moment is resumed without loss.
  * - A stream starts one revision early. After a compaction at exactly its first revision, etcd 3.4.23 accepts a
  *   stream and omits the deletions of that revision.
- * - That revision also shows whether etcd has the same history: one that was restored may have passed it again by now.
+ * - The event of that revision must equal the one that was delivered. If not, etcd was restored and has caught up again.
  * - There is one stream at a time, and each has its own client, because etcd3 closes every stream of a client when one
  *   call fails.
  * - There is no buffer: the stream is read when the consumer asks, and flow control holds back the rest. A consumer that

@@ -133,7 +133,7 @@ export class Partitions {
     return this.#orphans
   }
 
-  /** `known` has the version of the fields of each space. */
+  /** The spaces of this node's replicas that `known` lacks, or has with a lower version of their fields. */
   spacesOtherThan(known: ReadonlyMap<SpaceId, number>): HeldSpace[] {
     const held = new Map<string, HeldSpace>()
     for (const {id, space} of [...this.#orphans, ...this.opened().filter(({stopped}) => !stopped)]) {

@@ -174,7 +174,7 @@ export class PartitionChanges {
       return {transaction, result: {changed: after, kept}}
     })
     log.info('master.range.dropped', {space: name, id: changed.id, range})
-    // Only a recovery from the servers needs this, so a slow one must not fail the request.
+    // Only `meta recover --as` needs the replicas to have this record, so a slow server must not fail the request.
     await tellPartitions(this.dependencies, changed, {...call, remainingMs: () => Math.min(1_000, call.remainingMs())})
     // What cannot be done now is done in the masters' rounds.
     await (isKept ? this.deletions.follow(kept, call) : this.removal.workOff(changed.id, call)).catch(() => {})

@@ -91,7 +91,7 @@ function spaceFinding(snapshot: ClusterSnapshot, {space, lacking}: StoredSpace):
   const [key, db] = [keys.space(space.db_id, space.id), dbs.get(space.db_id)?.value.name]
   const recover = shellCommand`vearchctl meta recover ${key} --as ${`${db ?? 'DB'}/${space.name}`}`
   return {
-    // Some of its replicas may be all that a server has kept of a space that was deleted while it was away.
+    // If replicas are missing, this may be the remains of a space that was deleted while a server was down.
     severity: lacking.length === 0 ? 'critical' : 'warning',
     subject: ofSpace(spaceName(snapshot, space)),
     message: say('VC109.space', {db: db === undefined ? space.db_id : null, lacking}),

@@ -1,6 +1,6 @@
 /**
- * Makes the record of a space anew from those that its replicas have stored. It is written like an undelete, with a
- * deletion record that is returning, so the masters open the replicas and tell them the record.
+ * Makes the record of a space anew from those that its replicas have stored. It also writes the deletion record of an
+ * unfinished undelete. The masters complete that: they open the replicas and send them the new record.
  */
 import type {DeletionRecord} from '../../../entity/deletion.js'
 import {encodeJson, stringifyJson} from '../../../entity/json.js'

@@ -25,7 +25,7 @@ import {partitionKeyPages, replicasOf, type SpaceRemoval, withoutReplicas} from 
 
 /** A disk can fill up within a minute. A round without deletions asks nobody. */
 const periodMs = 5_000
-/** While somebody may wait for partitions to serve again. */
+/** The period while partitions of an undelete or a recovery do not serve yet, because a command waits for them. */
 const returningMs = 1_000
 const tellTimeoutMs = 10_000
 
