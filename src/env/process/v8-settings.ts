@@ -1,4 +1,4 @@
-import {setFlagsFromString} from 'node:v8'
+import {getHeapSpaceStatistics, setFlagsFromString} from 'node:v8'
 import {runInNewContext} from 'node:vm'
 import {systemClock} from '../clock.js'
 import {threadShare} from '../tasks/thread-share.js'
@@ -15,6 +15,13 @@ export function tuneV8ForServing(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=250')
   shortenGcPauses()
   threadShare(systemClock).collectYoung = () => collectGarbage('young')
+  threadShare(systemClock).onIdle = collectYoungEarly
+}
+
+/** Collects the young generation if it is two thirds full. V8 would do so at four fifths, while requests are under way. */
+export function collectYoungEarly(): void {
+  const young = getHeapSpaceStatistics().find(({space_name: name}) => name === 'new_space')
+  if (young !== undefined && young.space_used_size > 2 * young.space_available_size) collectGarbage('young')
 }
 
 /** For a process whose V8 threads have a low priority. */
