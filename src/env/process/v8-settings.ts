@@ -13,6 +13,8 @@ export function tuneV8ForServing(): void {
   for (const thread of v8Threads()) lowerThreadPriority(thread)
   // Less inlining than the default of 920 bytes halves the compile time, and requests are no slower.
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=250')
+  // V8 shrinks the young generation of an idle server to 1 MB. Doubling it back takes longer than most bursts of requests last.
+  setFlagsFromString('--semi-space-growth-factor=16')
   shortenGcPauses()
   threadShare(systemClock).collectYoung = () => collectGarbage('young')
   threadShare(systemClock).onIdle = collectYoungEarly
