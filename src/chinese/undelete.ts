@@ -23,8 +23,8 @@ export const undeleteChinese = {
   'partitions {} do not serve yet; see vearchctl doctor': '分区 {0} 尚未提供服务；见 vearchctl doctor',
   'its servers have newer fields than its record: {fields}': '其服务器上的字段比其记录更新：{fields}',
   'the record of a space has outdated fields': '空间记录中的字段已过时',
-  'The record is from before a change of fields, as after the restore of older metadata. Requests do not see the fields that were added since. Repair this before you change any field, because that would delete their values.':
-    '该记录早于某次字段变更，例如在恢复较早的元数据之后。请求看不到此后添加的字段。请在修改任何字段之前修复，否则这些字段的值会被删除。',
+  'The record is from before a change of fields, as after the restore of older metadata. Requests do not see the fields that were added since. A change of fields would delete their values, so the master refuses it until this is repaired.':
+    '该记录早于某次字段变更，例如在恢复较早的元数据之后。请求看不到此后添加的字段。修改字段会删除这些字段的值，因此在修复之前 master 会拒绝修改。',
   'another name for the space': '为空间另取的名称',
   'skip the grace period: the documents cannot be recovered': '跳过宽限期：文档无法恢复',
   'list the spaces and ranges that can be undeleted': '列出可以恢复的空间和范围',

@@ -127,6 +127,8 @@ it('a record from a replica that had missed a new field is repaired when the oth
   for (const {process} of others) process.start()
   await Promise.all([forced, ...others.map(({process}) => process.whenReady())])
   await until('doctor notices', async () => (await run('doctor', 'VC195')).text.includes('repair VC195 web/stale'))
+  const early = await run('space', 'fields', 'add', 'web/stale', 'weight', 'integer', '--yes')
+  expect(early.text).toMatch(/newer fields than its record.*vearchctl repair VC195 web\/stale/s)
   await change('repair', 'VC195', 'web/stale')
   await change('space', 'fields', 'add', 'web/stale', 'weight', 'integer')
   const read = {...at('stale'), document_ids: ['d1']}

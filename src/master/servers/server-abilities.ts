@@ -28,7 +28,7 @@ export async function requireAbility(
   const pings = await onEach(live, (node) => callServer(dependencies, node, 'ping', {}, call, reportTimeoutMs))
   const old = pings.filter((ping) => ping.ok && ping.value[needs] !== true).map(({item}) => item)
   if (old.length === 0) return
-  throw refused(`nodes [${old}] run an earlier version, which can not ${action}`, 'update all partition servers first')
+  throw refused(`nodes [${old}] run an earlier version, which can not ${action}; update all partition servers first`)
 }
 
 export function serversOf({partitions}: Pick<Space, 'partitions'>): NodeId[] {

@@ -11,7 +11,7 @@ export const vc195 = doctorCheck({
   severity: 'critical',
   title: 'the record of a space has outdated fields',
   explanation:
-    'The record is from before a change of fields, as after the restore of older metadata. Requests do not see the fields that were added since. Repair this before you change any field, because that would delete their values.',
+    'The record is from before a change of fields, as after the restore of older metadata. Requests do not see the fields that were added since. A change of fields would delete their values, so the master refuses it until this is repaired.',
   needs: ['metadata', 'nodes'],
   *check(snapshot) {
     for (const {name, record, space} of outdatedRecords(snapshot)) {
