@@ -12,6 +12,12 @@ export const migrationChinese = {
   'replicas of new spaces; default: as in the source, if there are enough servers':
     '新建空间的副本数；默认：服务器足够时与源集群相同',
   '--from and --to name the same cluster': '--from 和 --to 指向同一个集群',
+  'in the source: {}': '源集群：{0}',
+  "the source's addresses and account come from its context alone: {}": '源集群的地址和账户只来自它的上下文：{0}',
+  'router {} is not of the cluster at {}: it has another space {}':
+    'router {0} 不属于位于 {1} 的集群：它有另一个空间 {2}',
+  '--router applies to the target; the routers of the source come from its context':
+    '--router 作用于目标集群；源集群的 router 来自它的上下文',
   'the source has no {}': '源集群中没有 {0}',
   '{} cannot be created in the target: {}': '无法在目标集群中创建 {0}：{1}',
   'name the spaces to migrate without it': '请指定要迁移的空间，不要包含它',

@@ -1,5 +1,5 @@
 /** `migrate` between two clusters of this program. The tests follow each other. `live-vearch.deep.test.ts` has a Vearch as the source. */
-import {mkdtemp, readdir, readFile, rm} from 'node:fs/promises'
+import {mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
@@ -106,6 +106,41 @@ test('a second run writes nothing', async () => {
       {written: 0, deleted: 0},
     ],
   ])
+})
+
+test('a router of the other cluster is refused on either side', async () => {
+  await runCli(['context', 'create', 'mixed', '--conf', source.conf, '--router', target.url])
+  const refusal = {exit: 6, message: expect.stringContaining('it has another space shop/items')}
+  expect((await migrate('--router', source.url)).body.error).toMatchObject(refusal)
+  expect((await runJson(['migrate', '--from', 'mixed', '--to', 'new', '--yes'])).body.error).toMatchObject(refusal)
+  expect((await migrate('--router', target.url)).code).toBe(0)
+})
+
+test('a failure of the source says so, and names its context', async () => {
+  await source.ask('POST', '/roles', {name: 'viewer', privileges: {ResourceDocument: 'ReadOnly'}})
+  await source.ask('POST', '/users', {name: 'viewer', password: 'of-viewer', role_name: 'viewer'})
+  const file = join(directory, 'password')
+  await writeFile(file, 'of-viewer', {mode: 0o600})
+  await runCli(['context', 'create', 'limited', '--conf', source.conf, '--user', 'viewer', '--password-file', file])
+  await runCli(['context', 'create', 'down', '--conf', source.conf, '--etcd', '127.0.0.1:1'])
+  for (const [context, message] of [
+    ['limited', /^in the source: .*ResourceSpace/],
+    ['down', /^in the source: .*127\.0\.0\.1:1/],
+  ] as const) {
+    const {body} = await runJson(['migrate', '--from', context, '--to', 'new', '--dry-run', '--force=existing'])
+    const hint = expect.stringContaining(`vearchctl context show ${context}`)
+    expect(body.error).toMatchObject({message: expect.stringMatching(message), hint})
+  }
+  await source.ask('DELETE', '/users/viewer')
+})
+
+test('settings follow into a space that an earlier run has created', async () => {
+  const steps = async () => JSON.stringify((await migrate('shop', '--dry-run')).body.data)
+  await source.ask('POST', '/config/shop/items', {slow_search_time: 77})
+  expect(await steps()).toContain('/config/shop/items')
+  await migrate('shop')
+  expect(await target.ask('GET', '/config/shop/items')).toMatchObject({slow_search_time: 77})
+  expect(await steps()).not.toContain('/config/shop/items')
 })
 
 test('a space is not read while neither side is written, and a write to the target is undone', async () => {

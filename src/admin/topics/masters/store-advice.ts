@@ -51,11 +51,12 @@ function doesStoreAnswer(session: Session): Promise<boolean> {
 /** What to do about an error that etcd caused, also if a master reported it. Null if etcd has no part in it. */
 export async function storeAdvice(
   session: Session,
-  {errorName, exitCode, detail, outcome}: CodedError,
+  {errorName, exitCode, detail, outcome, facts}: CodedError,
 ): Promise<Message | null> {
   // Masters report what etcd did to them as an internal error. All other errors come from an etcd that answers.
   if (!session.isLive || (exitCode !== exitCodes.unreachable && errorName !== 'INTERNAL_ERROR')) return null
-  if (detail.includes(expiredCertificate)) return null
+  // An error that names a context is not of this session's cluster.
+  if (detail.includes(expiredCertificate) || 'context' in facts) return null
   const {connections, target} = session
   const endpoints = await connections.etcdEndpoints()
   const isNamed = [target.conf, target.etcd, target.masters, target.routers].some((given) => given !== null)

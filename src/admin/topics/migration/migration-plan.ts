@@ -4,6 +4,7 @@
  * deleted for being absent from the source.
  */
 
+import {isDeepStrictEqual} from 'node:util'
 import {standsFor} from '../../../entity/alias.js'
 import {FieldType, fieldTypeOf, type IndexSpec, isNormalised} from '../../../entity/field.js'
 import {mergedIndexes} from '../../../entity/index-rules.js'
@@ -148,12 +149,16 @@ function planSpace(
     present !== undefined && !isBeingCreated(present.record) && shapeOf(present.record) === shapeOf(definition)
   const registered = record.partitions.map(({id}) => source.partitions.get(id)?.value.update_time).join()
   plan.spaces.push({...name, record, isNew: !isKept, registered})
-  if (isKept) return void changes.push(...newIndexes(definition, present), ...newRanges(definition, present, target))
+  const settings = changedSettings(record, source)
+  const isSet = isKept && isDeepStrictEqual(settings, changedSettings(present.record, target))
+  const setting = settings === null || isSet ? [] : [setSpaceConfig(name, settings)]
+  if (isKept)
+    return void changes.push(...newIndexes(definition, present), ...newRanges(definition, present, target), ...setting)
   if (present !== undefined) {
     const deletion = deleteSpace(present, target.keys)
     changes.push({...deletion, step: `${deletion.step}, because it is not defined as in the source`})
   }
-  changes.push({...createSpace(name, stringifyJson(definition)), owns}, ...settings(name, record, source))
+  changes.push({...createSpace(name, stringifyJson(definition)), owns}, ...setting)
   plan.differences.push(...differences.map((difference) => `${text}: ${difference}`))
 }
 
@@ -198,16 +203,12 @@ function newRanges({partition_rule: rule}: SpaceDefinition, present: SpaceRow, {
 
 const slowSearchMsDefault = 1_000
 
-/** The engine settings that have an effect here, if they were changed after the space was created. */
-function settings(
-  name: SpaceName,
-  {id, db_id, refresh_interval: initial}: Space,
-  {keys, others}: Metadata,
-): MasterRequest[] {
+/** The engine settings that have an effect here; null unless they were changed after the space was created. */
+function changedSettings({id, db_id, refresh_interval: initial}: Space, {keys, others}: Metadata) {
   const config: SpaceConfig = Object(others.find(({key}) => key === keys.spaceConfig(db_id, id))?.value)
   const {slow_search_time = slowSearchMsDefault, refresh_interval = initial} = config
   const isChanged = slow_search_time !== slowSearchMsDefault || refresh_interval !== initial
-  return isChanged ? [setSpaceConfig(name, {slow_search_time, refresh_interval})] : []
+  return isChanged ? {slow_search_time, refresh_interval} : null
 }
 
 function planAliases(plan: MigrationPlan, isWanted: (db: string, space: string) => boolean): void {

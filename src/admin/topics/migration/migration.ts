@@ -10,7 +10,9 @@ import {storedVectorBytes} from '../../../engine/vectors/stored-vectors.js'
 import {vectorFields} from '../../../engine/vectors/vector-field.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
+import {shellCommand} from '../../../entity/shell-word.js'
 import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
+import {exitCode} from '../../../errors/codes.js'
 import {PasswordHasher} from '../../../master/accounts/password.js'
 import {counted} from '../../messages/message.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -20,7 +22,7 @@ import type {Metadata} from '../../session/records/metadata.js'
 import {brokenWarnings, recordsUnder} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
 import {openSpace} from '../documents/open-space.js'
-import {sendRequests} from '../entities/master-request.js'
+import {sendRequests, spacePath} from '../entities/master-request.js'
 import {planAccounts} from './account-plan.js'
 import {
   type MigratedSpace,
@@ -31,6 +33,7 @@ import {
   planSpaces,
 } from './migration-plan.js'
 import {type MigrationState, migrationState} from './migration-state.js'
+import {requireOwnRouters} from './own-routers.js'
 import {type Comparison, type MigrationRow, SpaceMigration, type TransferOptions} from './space-migration.js'
 
 export interface PreparedMigration {
@@ -44,7 +47,9 @@ export async function prepareClusterMigration(
   target: Session,
   choices: MigrationChoices & {readonly hasAccounts: boolean},
 ): Promise<PreparedMigration> {
-  const [there, here, state] = await Promise.all([recordsOf(source), recordsOf(target), migrationState(source, target)])
+  const inSource = (thrown: unknown) => Promise.reject(ofSource(source, toCodedError(thrown)))
+  const [there, here] = await Promise.all([recordsOf(source).catch(inSource), recordsOf(target)])
+  const state = await migrationState(source, target)
   if (there.place === here.place && there.keys.cluster === here.keys.cluster)
     throw new CodedError('USAGE', sentence`--from and --to name the same cluster`)
   await target.require('receiveMigration')
@@ -58,8 +63,9 @@ export async function prepareClusterMigration(
   const {requestLimit, memoryLimit, slowSearchIsolation} = there.keys
   if (there.others.some(({key}) => [requestLimit, memoryLimit, slowSearchIsolation].includes(key)))
     plan.differences.push('the limits of the cluster on requests and memory are not copied')
+  await Promise.all([requireOwnRouters(source, there, plan.spaces), requireOwnRouters(target, here, plan.spaces)])
   const copies: string[] = []
-  for (const space of plan.spaces) copies.push(await copyStep(source, space, state))
+  for (const space of plan.spaces) copies.push(await copyStep(source, space, state).catch(inSource))
   const steps = [
     ...plan.changes.map((change) => ({
       step: change.step,
@@ -76,6 +82,13 @@ export async function prepareClusterMigration(
   }
 }
 
+/** The usual hints name flags, which apply to the target. */
+function ofSource({target: {context}}: Session, error: CodedError): CodedError {
+  if (error.errorName !== 'AUTHENTICATION_FAILED' && error.exitCode !== exitCode.unreachable) return error
+  const hint = sentence`the source's addresses and account come from its context alone: ${shellCommand`vearchctl context show ${context ?? ''}`}`
+  return new CodedError(error.errorName, sentence`in the source: ${error.said.detail}`, {hint, facts: {context}})
+}
+
 async function recordsOf(session: Session): Promise<Metadata> {
   const reading = await session.existing()
   return recordsUnder(reading, [reading.keys.all])
@@ -83,7 +96,9 @@ async function recordsOf(session: Session): Promise<Metadata> {
 
 async function copyStep(source: Session, space: MigratedSpace, {progress}: MigrationState): Promise<string> {
   const name = `${space.db}/${space.space}`
-  const {schema, gaps} = await source.onItsOwnTime(() => openSpace(source, space))
+  const {calls, schema, gaps} = await source.onItsOwnTime(() => openSpace(source, space))
+  // The schema is the router's copy, so this fails with the reason why the master gave none.
+  if (schema.reported === undefined) await source.onItsOwnTime(() => calls.get(spacePath(space.db, space.space)))
   const {documents} = schema
   if (documents === null || gaps.length > 0)
     throw refused(
@@ -177,7 +192,7 @@ async function noteOwned(target: Session, state: MigrationState): Promise<void> 
 
 function resumable(thrown: unknown): never {
   const {errorName, said, outcome, hint} = toCodedError(thrown)
-  if (hint !== undefined && errorName !== 'CANCELED') throw thrown
+  if (hint !== undefined && errorName !== 'CANCELED' && errorName !== 'SERVICE_UNAVAILABLE') throw thrown
   throw new CodedError(errorName, said.detail, {
     outcome,
     cause: thrown,

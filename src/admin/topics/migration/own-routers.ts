@@ -1,0 +1,36 @@
+/** The routers of a context are named apart from its metadata, so they may be those of another cluster with spaces of the same names. */
+import {sentence} from '../../../entity/sentence.js'
+import {isSameSpace} from '../../../entity/space.js'
+import {refused, tolerating} from '../../../errors/coded-error.js'
+import type {Metadata} from '../../session/records/metadata.js'
+import type {Session} from '../../session/session.js'
+import {each, within} from '../../snapshot/asking.js'
+import {routerCalls, routerUrls} from '../documents/router-calls.js'
+import {cachePath} from '../entities/master-request.js'
+import {type SpaceName, spaceRows} from '../entities/space-row.js'
+
+/** Throws GUARD_FAILED if a router has one of the spaces, and the metadata has another or none. A router that does not answer passes. */
+export async function requireOwnRouters(session: Session, metadata: Metadata, spaces: readonly SpaceName[]) {
+  if (session.target.routers === null) return
+  const records = new Map(spaceRows(metadata).map(({db, name, record}) => [`${db}/${name}`, record]))
+  await each(await routerUrls(session), async (router) => {
+    const calls = await routerCalls(session, [router])
+    const foreign = async (until: AbortSignal) => {
+      for (const {db, space} of spaces) {
+        const reply = await calls
+          .call('GET', cachePath(db, space), undefined, until)
+          .catch(() => until.throwIfAborted())
+        const record = records.get(`${db}/${space}`)
+        if (reply?.data && !(record && isSameSpace(record, Object(reply.data)))) return `${db}/${space}`
+      }
+      return null
+    }
+    const asking = {signal: session.signal, nodeTimeoutMs: session.options.nodeTimeoutMs}
+    const name = await within(foreign, session.env, asking).catch(tolerating('TIMEOUT', null))
+    if (name !== null)
+      throw refused(
+        sentence`router ${router} is not of the cluster at ${metadata.place}: it has another space ${name}`,
+        sentence`--router applies to the target; the routers of the source come from its context`,
+      )
+  })
+}
