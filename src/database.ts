@@ -17,7 +17,7 @@ import {serversMax} from './config/own-servers.js'
 import {temporaryDirectory} from './env/files/temporary-directory.js'
 import {silentLog} from './env/log.js'
 import {systemEnv} from './env/system-env.js'
-import {CodedError, paramError} from './errors/coded-error.js'
+import {isError, paramError} from './errors/coded-error.js'
 import {requireOptions} from './errors/known-options.js'
 import {startNode} from './node/cluster-node.js'
 
@@ -77,7 +77,7 @@ export async function startDatabase(options: DatabaseOptions = {}): Promise<Data
       const url = `http://127.0.0.1:${ports.router}`
       return {url, client: new Client(url), stop, [Symbol.asyncDispose]: stop}
     } catch (thrown) {
-      if (thrown instanceof CodedError && thrown.errorName === 'PORT_TAKEN' && starts < startsMax) continue
+      if (isError(thrown, 'PORT_TAKEN') && starts < startsMax) continue
       await clear()
       throw thrown
     }

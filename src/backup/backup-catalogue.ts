@@ -4,7 +4,7 @@ import {hash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
 import {encodeJson, isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {getOrMake} from '../entity/maps.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, isError} from '../errors/coded-error.js'
 import {tooNew} from '../errors/too-new.js'
 import {
   type BackedUpSpace,
@@ -191,6 +191,6 @@ export async function* backupFaults(
 
 /** For `catch`: returns DATA_CORRUPT, and throws all other errors. */
 export function damageOnly(thrown: unknown): CodedError {
-  if (thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT') return thrown
+  if (isError(thrown, 'DATA_CORRUPT')) return thrown
   throw thrown
 }

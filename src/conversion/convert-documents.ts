@@ -13,7 +13,7 @@ import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
 import type {Disk} from '../env/disk.js'
 import type {FileSummary} from '../env/files/file-summary.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, isError} from '../errors/coded-error.js'
 import type {OldDocuments} from './old-engine.js'
 
 export interface DocumentConversion {
@@ -128,7 +128,7 @@ async function ofNewFiles<T>(use: () => T | Promise<T>): Promise<T> {
   try {
     return await use()
   } catch (thrown) {
-    throw thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT' ? different(thrown.detail) : thrown
+    throw isError(thrown, 'DATA_CORRUPT') ? different(thrown.detail) : thrown
   }
 }
 

@@ -97,6 +97,11 @@ export function refused(detail: Text, hint?: Text): CodedError {
   return new CodedError('GUARD_FAILED', detail, hint === undefined ? {} : {hint})
 }
 
+/** Whether `thrown` is a coded error with one of these names. */
+export function isError(thrown: unknown, ...names: readonly ErrorName[]): thrown is CodedError {
+  return thrown instanceof CodedError && names.includes(thrown.errorName)
+}
+
 /** For `catch`: gives `value` in place of the error of this name, and throws all others. */
 export function tolerating<const T>(errorName: ErrorName, value: T): (thrown: unknown) => T {
   return (thrown) => {

@@ -1,12 +1,12 @@
 import type {Clock} from '../env/clock.js'
 import type {Random} from '../env/random.js'
 import {BackOff} from '../env/tasks/back-off.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, isError} from '../errors/coded-error.js'
 import {isStoreFull} from './etcd-refusal.js'
 
 /** Whether the metadata store is unreachable or full, so that a later attempt may succeed. */
 export function isTemporaryFailure(thrown: unknown): thrown is CodedError {
-  return (thrown instanceof CodedError && thrown.errorName === 'META_UNREACHABLE') || isStoreFull(thrown)
+  return isError(thrown, 'META_UNREACHABLE') || isStoreFull(thrown)
 }
 
 const pause = {firstMs: 200, mostMs: 5_000}

@@ -4,7 +4,7 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {isError, refused} from '../../errors/coded-error.js'
 import {Candidates, type PartitionPlacement, presentPlacement} from '../diagnosis/placement/candidates.js'
 import {
   type ForcibleGuard,
@@ -140,8 +140,7 @@ export class PlanDraft {
       change()
       return true
     } catch (thrown) {
-      if (!(thrown instanceof CodedError) || thrown.errorName !== 'GUARD_FAILED' || 'capability' in thrown.facts)
-        throw thrown
+      if (!isError(thrown, 'GUARD_FAILED') || 'capability' in thrown.facts) throw thrown
       const reason = thrown.detail.replace(`partition ${partition}: `, '')
       this.block(blockedBy('plan.blocked.refused', {partition, reason}))
       return false

@@ -9,7 +9,7 @@ import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {addressIn, portState} from '../../env/net/port-state.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {isError} from '../../errors/coded-error.js'
 import {etcdQuota} from '../../meta/etcd-quota.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {CallOptions} from '../../meta/store.js'
@@ -147,7 +147,7 @@ async function observe(
     const {formerSpaceNames} = await import('./former-records.js')
     return {...snapshot, spaceNames: await formerSpaceNames(session, metadata)}
   } catch (thrown) {
-    if (!canUseRemembered || !isEtcdUnreachable(thrown)) throw thrown
+    if (!canUseRemembered || !isError(thrown, 'META_UNREACHABLE', 'TIMEOUT')) throw thrown
     const remembered = await rememberedMetadata(session, metadata)
     if (remembered === null) throw thrown
     session.warn(remembered.warning(env.clock.wallMs()))
@@ -195,10 +195,6 @@ function isWhole(snapshot: ClusterSnapshot): boolean {
 
 /** The time that etcd has for the first page of the metadata, so that there is time left to ask the servers. */
 const metadataTimeoutMs = 2_000
-
-function isEtcdUnreachable(thrown: unknown): boolean {
-  return thrown instanceof CodedError && (thrown.errorName === 'META_UNREACHABLE' || thrown.errorName === 'TIMEOUT')
-}
 
 /** Prompts for the passwords that the first snapshot needs, before any server is asked. */
 export async function askForPasswords(session: Session): Promise<void> {

@@ -10,7 +10,7 @@ import {sentence, type Text} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {orAborted} from '../../env/tasks/or-aborted.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, isError} from '../../errors/coded-error.js'
 import {filterRows} from '../output/row-fields.js'
 import type {Result} from '../output/view.js'
 
@@ -42,7 +42,7 @@ export async function waitFor<Row>(read: () => Promise<Result<Row>>, waiting: Wa
         if (missing === null) return {...result, rows: selected(result, waiting), warnings: [], exit: 'ok'}
         status = missing
       } catch (thrown) {
-        if (!isTransient(thrown)) throw thrown
+        if (!isError(thrown, 'META_UNREACHABLE', 'TIMEOUT')) throw thrown
         status = thrown.said.detail
       }
       await clock.sleep(everyMs, signal)
@@ -76,8 +76,4 @@ function missingIn<Row>(result: Result<Row>, waiting: Waiting): Text | null {
   const fulfilled = new Set(filterRows(rows, view, until))
   const others = rows.filter((row) => !fulfilled.has(row))
   return others.length === 0 ? null : sentence`not yet: ${names(others)} (${others.length} of ${rows.length})`
-}
-
-function isTransient(thrown: unknown): thrown is CodedError {
-  return thrown instanceof CodedError && ['META_UNREACHABLE', 'TIMEOUT'].includes(thrown.errorName)
 }

@@ -9,7 +9,7 @@
 import {isUtf8} from 'node:buffer'
 import {crc32} from 'node:zlib'
 import {jsonOrNull, parseJson, stringifyJson} from '../../entity/json.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, isError} from '../../errors/coded-error.js'
 import {tooNew} from '../../errors/too-new.js'
 import {type Disk, writeFileAtomic} from '../disk.js'
 
@@ -51,7 +51,7 @@ function checksumOf(number: number, body: string): number {
 }
 
 export function isDamage(thrown: unknown): boolean {
-  return thrown instanceof CodedError && thrown.errorName === 'DATA_CORRUPT'
+  return isError(thrown, 'DATA_CORRUPT')
 }
 
 function parsedBare<T extends object>(text: string, path: string): T {

@@ -10,7 +10,7 @@ import {nodeId, partitionId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {limits} from '../../entity/limits.js'
 import type {Space} from '../../entity/space.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, isError} from '../../errors/coded-error.js'
 import {type ErrorName, errorCodes} from '../../errors/codes.js'
 import {cleanLocks} from '../../master/locks.js'
 import type {Master} from '../../master/master.js'
@@ -171,7 +171,7 @@ function databaseRoutes({databases}: Master): RouteSpec[] {
 
 /** Vearch has a code for too few servers, and does not use it here. */
 function withVearchCode(thrown: unknown): never {
-  const lacksServers = thrown instanceof CodedError && thrown.errorName === 'MASTER_PS_NOT_ENOUGH_SELECT'
+  const lacksServers = isError(thrown, 'MASTER_PS_NOT_ENOUGH_SELECT')
   throw lacksServers ? new HttpFault(500, errorCodes.INTERNAL_ERROR.code, thrown.detail) : thrown
 }
 

@@ -25,7 +25,7 @@ import {
   spaceFault,
 } from '../../entity/space-request.js'
 import {Turns} from '../../env/tasks/turns.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, isError, paramError} from '../../errors/coded-error.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import type {CallOptions} from '../../meta/store.js'
 import {waitForView} from '../../meta/view-wait.js'
@@ -87,7 +87,7 @@ export class SpaceCreation {
     } catch (thrown) {
       // This is also done if the outcome of the reservation is unknown. There may then be nothing to remove.
       if (reserved !== null || isUnknown(thrown)) this.removal.undoCreation(claim)
-      else if (thrown instanceof CodedError && thrown.errorName === 'META_REFUSED') {
+      else if (isError(thrown, 'META_REFUSED')) {
         // The lease may have expired since its last renewal. Nothing was written, so the creation can begin again.
         await session.renew({signal: call.signal})
         if (session.leaseId !== claim.lease) return await this.createPlanned(dbName, plan, content, call)

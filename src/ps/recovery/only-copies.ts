@@ -9,7 +9,7 @@ import {everyPartition} from '../../entity/partition-change.js'
 import {joined, sentence, type Text} from '../../entity/sentence.js'
 import type {Registration} from '../../entity/server.js'
 import type {Disk} from '../../env/disk.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, isError} from '../../errors/coded-error.js'
 import {partitionsOnDisk} from '../replica/partition-files.js'
 
 export interface StrandedData {
@@ -42,7 +42,7 @@ export async function withAdvice(
   disk: Disk,
   data: Omit<StrandedData, 'partitions'>,
 ): Promise<unknown> {
-  if (!(thrown instanceof CodedError) || thrown.errorName !== 'DATA_CORRUPT') return thrown
+  if (!isError(thrown, 'DATA_CORRUPT')) return thrown
   const partitions = await partitionsOnDisk(disk, data.directories)
   const {detail, facts} = thrown
   return new CodedError('DATA_CORRUPT', detail, {

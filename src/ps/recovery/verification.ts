@@ -9,7 +9,7 @@ import {asText, isObject, jsonOrNull} from '../../entity/json.js'
 import {bytesBelow, type Disk, withFile} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {readSealed} from '../../env/files/sealed-file.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, isError} from '../../errors/coded-error.js'
 import {verifyLog} from '../../raftstore/wal/verification.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
 import {cleanStopPath} from '../conversion/old-states.js'
@@ -93,9 +93,8 @@ async function verified(
     const {bytes, isChecked = true} = await verify()
     return {...subject, bytes, state: isChecked ? 'sound' : 'unchecked', fault: null}
   } catch (thrown) {
-    const isTooNew = thrown instanceof CodedError && thrown.errorName === 'DATA_TOO_NEW'
     const fault = thrown instanceof CodedError ? thrown.detail : (thrown as Error).message
-    return {...subject, bytes: 0, state: isTooNew ? 'unchecked' : 'damaged', fault}
+    return {...subject, bytes: 0, state: isError(thrown, 'DATA_TOO_NEW') ? 'unchecked' : 'damaged', fault}
   }
 }
 

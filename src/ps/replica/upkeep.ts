@@ -1,6 +1,6 @@
 import type {Clock} from '../../env/clock.js'
 import type {Log} from '../../env/log.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {isError} from '../../errors/coded-error.js'
 
 /** The back-off after a failed task, which would most likely fail again at once. */
 const retryMs = 60_000
@@ -23,7 +23,7 @@ export class Upkeep {
     this.#isRunning = true
     return task
       .catch((thrown: unknown) => {
-        if (thrown instanceof CodedError && thrown.errorName === 'PARTITION_IS_CLOSED') return
+        if (isError(thrown, 'PARTITION_IS_CLOSED')) return
         this.#failedAtMs = this.clock.nowMs()
         this.events.error('partition.upkeep.failed', {error: String(thrown), retryInMs: retryMs})
       })

@@ -9,7 +9,7 @@ import type {PartitionId} from '../../entity/ids.js'
 import type {Server, StartedServer} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import {Turns} from '../../env/tasks/turns.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {isError, toCodedError} from '../../errors/coded-error.js'
 import {LeaseKeeper} from '../../meta/lease-keeper.js'
 import {encodeRecord, type MetaRepository, putRecord} from '../../meta/repository.js'
 import type {Partitions} from '../partitions.js'
@@ -62,8 +62,7 @@ export class ServerHeartbeat {
     try {
       await this.#keeper.start(signal)
     } catch (thrown) {
-      const isHeld = thrown instanceof CodedError && thrown.errorName === 'GUARD_FAILED'
-      throw isHeld ? liveElsewhere(this.repository, this.server.name, thrown) : thrown
+      throw isError(thrown, 'GUARD_FAILED') ? liveElsewhere(this.repository, this.server.name, thrown) : thrown
     }
     await this.#update()
     this.#sinceMs = this.env.clock.wallMs()

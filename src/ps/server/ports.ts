@@ -1,6 +1,6 @@
 import {joined, sentence, type Text} from '../../entity/sentence.js'
 import type {Network} from '../../env/net/network.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, isError} from '../../errors/coded-error.js'
 
 export interface NamedPort {
   /** The name of the configuration key. */
@@ -23,7 +23,7 @@ export async function assertPortsFree(network: Network, host: string, ports: rea
 function isFree(network: Network, host: string, port: number): Promise<boolean> {
   return probePort(network, host, port).then(
     () => true,
-    (thrown) => !(thrown instanceof CodedError && thrown.errorName === 'PORT_TAKEN'),
+    (thrown) => !isError(thrown, 'PORT_TAKEN'),
   )
 }
 

@@ -1,5 +1,5 @@
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError} from '../../../errors/coded-error.js'
 import type {Session} from '../../session/session.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {type Health, healthOf} from './health.js'
@@ -16,8 +16,7 @@ export async function waitHealthy(session: Session, wanted: 'ok' | 'degraded'): 
       if (last.word === 'OK' || (last.word === 'DEGRADED' && wanted === 'degraded')) return last
     } catch (thrown) {
       // The metadata may become readable again during the wait.
-      const isUnreadable = thrown instanceof CodedError && thrown.errorName === 'META_UNREACHABLE'
-      if (!isUnreadable && !signal.aborted) throw thrown
+      if (!isError(thrown, 'META_UNREACHABLE') && !signal.aborted) throw thrown
     }
     await env.clock.sleep(everyMs, signal).catch(() => {})
   }

@@ -6,7 +6,7 @@ import {secondText} from '../../../backup/log/log-index.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {withTimeout} from '../../../env/tasks/with-timeout.js'
-import {CodedError, toCodedError, tolerating} from '../../../errors/coded-error.js'
+import {CodedError, isError, toCodedError, tolerating} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
 import {type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
@@ -173,8 +173,7 @@ async function whenUndone<T>(session: Session, call: () => Promise<T>): Promise<
     try {
       return await call()
     } catch (thrown) {
-      const isThere = thrown instanceof CodedError && thrown.errorName === 'SPACE_EXIST'
-      if (!isThere || clock.nowMs() - startedAt > undoneWithinMs) throw thrown
+      if (!isError(thrown, 'SPACE_EXIST') || clock.nowMs() - startedAt > undoneWithinMs) throw thrown
       await clock.sleep(pollMs, session.signal)
     }
   }

@@ -14,7 +14,7 @@ import type {ObjectStore} from '../../../backup/object-calls.js'
 import {readVearchBackup, type VearchBackup, vearchFileFault} from '../../../backup/vearch-backup.js'
 import type {SpaceBackup} from '../../../entity/backup.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import type {Product} from '../../session/product/product.js'
 
@@ -253,7 +253,7 @@ async function verifyLog(store: ObjectStore, name: BackupName, signal: AbortSign
     }
     return runs.length === 0 ? [] : [{...named, verdict: 'whole', error: null}]
   } catch (thrown) {
-    if (!(thrown instanceof CodedError) || thrown.errorName !== 'DATA_CORRUPT') throw thrown
+    if (!isError(thrown, 'DATA_CORRUPT')) throw thrown
     return [{...named, verdict: 'damaged', error: thrown.message}]
   }
 }

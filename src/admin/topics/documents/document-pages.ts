@@ -1,7 +1,7 @@
 /** Goes through all documents of a space or of a filter: page by page, to count them, or to choose some at random. */
 import {isObject} from '../../../entity/json.js'
 import type {Random} from '../../../env/random.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {SpaceName} from '../entities/space-row.js'
@@ -56,8 +56,7 @@ export async function countDocuments(calls: MasterCalls, space: SpaceName, filte
     const {data} = await calls.call('POST', '/document/count', body)
     if (isObject(data) && typeof data.total === 'number') return data.total
   } catch (thrown) {
-    const isUnknown = thrown instanceof CodedError && thrown.errorName === 'METHOD_NOT_IMPLEMENT'
-    if (!isUnknown && !lacksRoute(thrown)) throw thrown
+    if (!isError(thrown, 'METHOD_NOT_IMPLEMENT') && !lacksRoute(thrown)) throw thrown
   }
   let documents = 0
   for await (const page of idPages(calls, space, filters)) documents += page.length

@@ -4,7 +4,7 @@ import {readDate} from '../../../entity/field-number.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {cachePath, spacePath} from '../entities/master-request.js'
@@ -54,7 +54,7 @@ export interface DocumentSchema extends SpaceName {
 export function documentSchema(calls: MasterCalls, name: SpaceName): Promise<DocumentSchema> {
   return describedSchema(calls, name).catch(async (thrown: unknown) => {
     // An account that may only use documents has the router's copy.
-    if (!(thrown instanceof CodedError && thrown.errorName === 'AUTHENTICATION_FAILED')) throw thrown
+    if (!isError(thrown, 'AUTHENTICATION_FAILED')) throw thrown
     return (await cachedSchema(calls, name)) ?? Promise.reject(thrown)
   })
 }

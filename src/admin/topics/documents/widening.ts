@@ -2,7 +2,7 @@
 import {FieldType} from '../../../entity/field.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError} from '../../../errors/coded-error.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {MasterRequest} from '../entities/master-request.js'
 import {widenField} from '../entities/schema-requests.js'
@@ -12,7 +12,7 @@ import type {FileImport} from './import-file.js'
 type FileForSpace = Pick<FileImport, 'file' | 'schema' | 'options'>
 type WideningJob = FileForSpace & {readonly calls: MasterCalls; onNote(note: Text): void}
 
-const declined = ['UNCONFIRMED', 'GUARD_FAILED', 'AUTHENTICATION_FAILED']
+const declined = ['UNCONFIRMED', 'GUARD_FAILED', 'AUTHENTICATION_FAILED'] as const
 
 /** The types by field. A column with long integers gets none: its fraction is a mistake, and a double would round the others. */
 export function neededTypes({file, schema, options}: FileForSpace): ReadonlyMap<string, string> {
@@ -47,7 +47,7 @@ export async function offerWidening(
     await carryOut(types.map(([field, type]) => widenField({db, name: space}, field, type, typeOf(field))))
     return true
   } catch (thrown) {
-    if (thrown instanceof CodedError && declined.includes(thrown.errorName)) return false
+    if (isError(thrown, ...declined)) return false
     throw thrown
   }
 }

@@ -7,7 +7,7 @@ import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import type {Env} from '../../../env/env.js'
 import {createPrivately} from '../../../env/files/private-file.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError} from '../../../errors/coded-error.js'
 import {backupLines} from '../../../meta/offline/meta-backup.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {noMetadata} from '../../session/absent-cluster.js'
@@ -80,8 +80,7 @@ export async function takeRecords(session: Session, {withStats}: {readonly withS
       const reading = await session.readingAt(snapshot.metadata.revision)
       return await recordsOf(reading, takenAt, {bundle: bundled(snapshot)})
     } catch (thrown) {
-      const isCompacted = thrown instanceof CodedError && thrown.errorName === 'META_COMPACTED'
-      if (!isCompacted || attempt === attemptsMax) throw thrown
+      if (!isError(thrown, 'META_COMPACTED') || attempt === attemptsMax) throw thrown
     }
   }
 }

@@ -6,7 +6,7 @@
  * each change costs one read, however long the history is.
  */
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {type FieldChange, recordChanges} from '../../session/changes/field-change.js'
@@ -41,7 +41,7 @@ export async function recordHistory(meta: MetaReading, options: HistoryOptions):
     try {
       if (version !== 1) before = await (await readingAt(revision - 1)).get(key)
     } catch (thrown) {
-      if (!(thrown instanceof CodedError) || thrown.errorName !== 'META_COMPACTED') throw thrown
+      if (!isError(thrown, 'META_COMPACTED')) throw thrown
       warnings.push(`etcd has compacted the history before revision ${revision}; an older snapshot may contain it`)
     }
     if (version > 1 && before === null) break

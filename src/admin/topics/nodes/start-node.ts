@@ -19,7 +19,7 @@ import {openLog} from '../../../env/process/log-file.js'
 import {OwnProcess, type StartedWith} from '../../../env/process/own-process.js'
 import {packageRoot} from '../../../env/process/package-root.js'
 import {takeConnections} from '../../../env/process/worker-process.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError} from '../../../errors/coded-error.js'
 import type {NodeStep, NodeWait} from '../../../node/cluster-node.js'
 import {readConfig} from '../../session/config/read-config.js'
 import {logStem} from './log-name.js'
@@ -150,7 +150,7 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
 
 /** A server whose ports are taken by itself, because it runs already, needs another advice. */
 async function runsAlready(thrown: unknown, {global}: Config): Promise<CodedError | null> {
-  if (!(thrown instanceof CodedError && thrown.errorName === 'PORT_TAKEN')) return null
+  if (!isError(thrown, 'PORT_TAKEN')) return null
   const pid = await holderOf(global.data[0] ?? '')
   if (pid === null || pid === process.pid) return null
   return new CodedError('PORT_TAKEN', thrown.detail, {

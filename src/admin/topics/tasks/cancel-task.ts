@@ -2,7 +2,7 @@ import {stringifyJson} from '../../../entity/json.js'
 import type {RunningPlan} from '../../../entity/routine.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {CodedError, isError, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import {ignoreEnded} from '../../plan/apply-plan.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -46,8 +46,7 @@ export async function prepareCancel(session: Session, id: string): Promise<Prepa
         await writer.apply(action, [{key, before, after, ...(before.lease === null ? {} : {lease: before.lease})}])
         return value
       } catch (thrown) {
-        if (attempt === attemptsMax || !(thrown instanceof CodedError && thrown.errorName === 'GUARD_FAILED'))
-          throw thrown
+        if (attempt === attemptsMax || !isError(thrown, 'GUARD_FAILED')) throw thrown
       }
     }
   }
