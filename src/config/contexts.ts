@@ -13,7 +13,7 @@
 import {joined, sentence, type Text} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {type Context, type ContextKeyKind, contextKeys} from './context.js'
-import {nearestName} from './nearest.js'
+import {didYouMean} from './nearest.js'
 import {parseToml} from './toml-syntax.js'
 
 /** Errors: CONFIG_ERROR, naming the context and the key. */
@@ -67,11 +67,8 @@ function contextIn(table: unknown, name: string, path: string): Context {
   for (const [key, value] of Object.entries(table)) {
     const kind = Object.hasOwn(contextKeys, key) ? contextKeys[key as keyof Context] : undefined
     if (kind === undefined) {
-      const nearest = nearestName(key, Object.keys(contextKeys))
       const hint =
-        nearest === null
-          ? sentence`available: ${Object.keys(contextKeys).join(', ')}`
-          : sentence`did you mean ${nearest}?`
+        didYouMean(key, Object.keys(contextKeys)) ?? sentence`available: ${Object.keys(contextKeys).join(', ')}`
       throw wrong(`[${name}] has an unknown key: ${key}`, hint)
     }
     if (isOfKind(value, kind)) continue

@@ -1,5 +1,6 @@
 import {createRequire} from 'node:module'
 import type * as Levenshtein from 'fastest-levenshtein'
+import {sentence, type Text} from '../entity/sentence.js'
 
 let library: typeof Levenshtein | undefined
 
@@ -19,6 +20,12 @@ export function nearestName(name: string, known: readonly string[]): string | nu
     .sort((a, b) => a.off - b.off || Number(b.isSwapped) - Number(a.isSwapped))
   const isNear = best !== undefined && best.off < name.length && best.off <= Math.max(2, name.length / 3)
   return isNear ? best.candidate : null
+}
+
+/** The hint for a mistyped name, or null if no name in `known` is similar. */
+export function didYouMean(name: string, known: readonly string[]): Text | null {
+  const nearest = nearestName(name, known)
+  return nearest === null ? null : sentence`did you mean ${nearest}?`
 }
 
 /** Letters in the wrong order are a usual mistake. */

@@ -6,7 +6,7 @@ import {sentence} from '../entity/sentence.js'
 import {CodedError} from '../errors/coded-error.js'
 import {loadConfig} from './load.js'
 import {type ConfigFinding, requireConfig} from './loaded.js'
-import {nearestName} from './nearest.js'
+import {didYouMean} from './nearest.js'
 import {schema} from './schema.js'
 import {tomlPlaces} from './toml-lines.js'
 
@@ -84,13 +84,10 @@ function requireKey(key: string): void {
   const plain = key.toLowerCase().replace(/\[\d+\]/, '')
   const isElement = /^masters\[\d+\]\./i.test(key)
   if (known.includes(plain) && plain.startsWith('masters.') === isElement) return
-  const nearest = nearestName(plain, known)
   throw new CodedError('USAGE', sentence`unknown key: ${key}`, {
     hint: plain.startsWith('masters.')
       ? 'for the first master, write masters[0].KEY'
-      : nearest === null
-        ? sentence`to list all keys: vearchctl config show`
-        : sentence`did you mean ${nearest}?`,
+      : (didYouMean(plain, known) ?? sentence`to list all keys: vearchctl config show`),
   })
 }
 

@@ -6,7 +6,7 @@
 import {ownField} from '../entity/json.js'
 import {Sentence, sentence, type Text} from '../entity/sentence.js'
 import type {ConfigFinding} from './loaded.js'
-import {nearestName} from './nearest.js'
+import {didYouMean} from './nearest.js'
 import {deadAnywhere, deadKeys, type SectionName, schema} from './schema.js'
 
 export type TomlSection = Readonly<Record<string, unknown>>
@@ -128,10 +128,8 @@ export class WrittenFile {
 }
 
 function suggestion(name: string, known: readonly string[]): Text {
-  const nearest = nearestName(name, known)
-  if (nearest !== null) return sentence`did you mean ${nearest}?`
   const home = Object.entries(schema).find(([, rows]) => Object.hasOwn(rows, name))
-  return home === undefined ? sentence`remove it` : sentence`move it to [${home[0]}]`
+  return didYouMean(name, known) ?? (home === undefined ? sentence`remove it` : sentence`move it to [${home[0]}]`)
 }
 
 export function isSection(value: unknown): value is TomlSection {

@@ -4,7 +4,7 @@
  */
 
 import type {ConfigKey} from '../../config/key.js'
-import {nearestName} from '../../config/nearest.js'
+import {didYouMean} from '../../config/nearest.js'
 import {deadAnywhere, deadKeys, type SectionName, schema} from '../../config/schema.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -42,9 +42,8 @@ export function explain(word: string | null, catalogue: Catalogue): Explanation[
   const found = all.filter((one) => normal(one.word) === wanted || normal(lastPart(one.word)) === wanted)
   if (found.length > 0) return found
   const names = all.flatMap(({word: one}) => [one, lastPart(one)])
-  const nearest = nearestName(word, names)
   throw new CodedError('NOT_FOUND', sentence`unknown word: ${word}`, {
-    hint: nearest === null ? sentence`to list all words: vearchctl explain` : sentence`did you mean ${nearest}?`,
+    hint: didYouMean(word, names) ?? sentence`to list all words: vearchctl explain`,
   })
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type {DocumentField, DocumentSchema} from '../../admin/topics/documents/document-schema.js'
-import {nearestName} from '../../config/nearest.js'
+import {didYouMean} from '../../config/nearest.js'
 import {FieldType} from '../../entity/field.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
@@ -120,9 +120,8 @@ class FilterReader {
     const field = fields.find((each) => each.name === name)
     if (field === undefined) {
       const names = fields.map((each) => each.name)
-      const near = nearestName(name, names)
       throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no field ${name}`, {
-        hint: near === null ? sentence`its fields are ${names.join(', ')}` : sentence`did you mean ${near}?`,
+        hint: didYouMean(name, names) ?? sentence`its fields are ${names.join(', ')}`,
       })
     }
     if (field.type === FieldType.vector && isNullTest) return field

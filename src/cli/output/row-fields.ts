@@ -3,7 +3,7 @@
  * `--columns`, `--sort`, `--filter` and the REPL use the same names.
  */
 
-import {nearestName} from '../../config/nearest.js'
+import {didYouMean} from '../../config/nearest.js'
 import {ownField} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
@@ -88,8 +88,7 @@ function requireNames<Row>(expression: Expression, rows: readonly Row[], {column
 }
 
 function noColumn(name: string, names: readonly string[]): CodedError {
-  const nearest = nearestName(name, names)
   return new CodedError('USAGE', sentence`column ${name} does not exist`, {
-    hint: nearest === null ? sentence`available: ${names.join(', ')}` : sentence`did you mean ${nearest}?`,
+    hint: didYouMean(name, names) ?? sentence`available: ${names.join(', ')}`,
   })
 }

@@ -8,7 +8,7 @@
  */
 
 import type {Context} from '../../../config/context.js'
-import {nearestName} from '../../../config/nearest.js'
+import {didYouMean} from '../../../config/nearest.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 
@@ -131,8 +131,7 @@ function definedFields(fields: TargetFields): Partial<Target> & {isReadOnly?: bo
 export function requireContext<T>(contexts: ReadonlyMap<string, T>, name: string): T {
   const context = contexts.get(name)
   if (context !== undefined) return context
-  const nearest = nearestName(name, [...contexts.keys()])
   throw new CodedError('NOT_FOUND', sentence`context ${name} does not exist`, {
-    hint: nearest === null ? 'vearchctl context list' : sentence`did you mean ${nearest}?`,
+    hint: didYouMean(name, [...contexts.keys()]) ?? 'vearchctl context list',
   })
 }
