@@ -28,6 +28,18 @@ export function sourceOf({place, keys, revision}: Pick<MetaReading, 'place' | 'k
   return `${place}, cluster ${keys.cluster}, revision ${revision}`
 }
 
+/** Everything under `prefix` as one list, in key order. */
+export async function keyValuesUnder(meta: MetaReading, prefix: string): Promise<KeyValue[]> {
+  const kvs: KeyValue[] = []
+  for await (const kv of meta.scan(prefix)) kvs.push(kv)
+  return kvs
+}
+
+/** Everything of the cluster, by key. */
+export async function clusterKeyValues(meta: MetaReading): Promise<Map<string, KeyValue>> {
+  return new Map((await keyValuesUnder(meta, meta.keys.all)).map((kv) => [kv.key, kv]))
+}
+
 /** The part of a store that a reading needs. Every answer has the revision at which it was read. */
 export interface ReadStore {
   /** Reads the current value, or the value as of `revision`. */

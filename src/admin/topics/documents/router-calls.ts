@@ -1,7 +1,7 @@
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import type {MetaReading} from '../../../meta/reading.js'
+import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 import {within} from '../../snapshot/asking.js'
@@ -18,9 +18,7 @@ export async function routerUrls(session: Session): Promise<readonly string[]> {
 }
 
 export async function registeredRouters(reading: MetaReading): Promise<string[]> {
-  const addresses: string[] = []
-  for await (const {value} of reading.scan(reading.keys.routerPrefix)) addresses.push(new TextDecoder().decode(value))
-  return addresses
+  return (await keyValuesUnder(reading, reading.keys.routerPrefix)).map(({value}) => new TextDecoder().decode(value))
 }
 
 /** The routers' own API. They are asked one after the other until one answers. */

@@ -7,7 +7,7 @@ import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
 import type {EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
-import type {MetaReading} from '../../../meta/reading.js'
+import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import type {CallOptions, KeyValue} from '../../../meta/store.js'
 import {type Objection, proposal} from '../../session/changes/proposal.js'
 import {objectOrNull} from '../../session/loose-json.js'
@@ -102,11 +102,8 @@ export async function prepareRemoval(
  * that was one of Vearch before has more than one record.
  */
 async function recordsOf(meta: MetaReading, {id, name}: Pick<EtcdMember, 'id' | 'name'>): Promise<KeyValue[]> {
-  const found: KeyValue[] = []
-  for await (const kv of meta.scan(meta.keys.memberPrefix)) {
-    if (kv.key === meta.keys.member(id) || (name !== '' && objectOrNull(kv.value)?.name === name)) found.push(kv)
-  }
-  return found
+  const kvs = await keyValuesUnder(meta, meta.keys.memberPrefix)
+  return kvs.filter((kv) => kv.key === meta.keys.member(id) || (name !== '' && objectOrNull(kv.value)?.name === name))
 }
 
 /** Returns no objection if a majority of the new membership answers at its announced addresses. */

@@ -2,8 +2,7 @@
 
 import {Buffer} from 'node:buffer'
 import type {NodeId} from '../../../entity/ids.js'
-import {ContentReading, sourceOf} from '../../../meta/reading.js'
-import type {KeyValue} from '../../../meta/store.js'
+import {ContentReading, clusterKeyValues, sourceOf} from '../../../meta/reading.js'
 import {type AutomaticAction, type Loss, nextAutomaticActions} from '../../plan/blast-radius.js'
 import type {Listing} from '../../session/listing.js'
 import {asWritten, metadataOf} from '../../session/records/metadata-reader.js'
@@ -27,8 +26,7 @@ export interface Consequence extends Loss, Pick<AutomaticAction, 'job' | 'does'>
  */
 export async function simulateRestore(session: Session, {changes}: PreparedChange): Promise<Listing<Consequence>> {
   const live = await session.reading()
-  const kvs = new Map<string, KeyValue>()
-  for await (const kv of live.scan(live.keys.all)) kvs.set(kv.key, kv)
+  const kvs = await clusterKeyValues(live)
   for (const {key, before, after} of changes) {
     if (after === null) kvs.delete(key)
     else kvs.set(key, before === null ? asWritten(key, Buffer.from(after)) : {...before, value: Buffer.from(after)})

@@ -7,8 +7,7 @@
  */
 
 import {tally} from '../../../entity/maps.js'
-import type {MetaReading} from '../../../meta/reading.js'
-import type {KeyValue} from '../../../meta/store.js'
+import {clusterKeyValues, type MetaReading} from '../../../meta/reading.js'
 import {type Plan, planOf, type Step} from '../../plan/plan.js'
 import {decodedText, recordText} from '../../plan/record-text.js'
 import type {Change} from '../../session/changes/guarded-writer.js'
@@ -36,8 +35,7 @@ export async function metaPatch(
   {action, isOfCluster, nowMs}: PatchOptions,
 ): Promise<{readonly plan: Plan; readonly warnings: readonly string[]}> {
   const {keys} = before
-  const kvs = new Map<string, KeyValue>()
-  for await (const kv of after.scan(after.keys.all)) kvs.set(kv.key, kv)
+  const kvs = await clusterKeyValues(after)
   const saved = {content: {revision: after.revision, kvs}, from: after.keys.cluster}
   const {changes} = await prepareRestore(before, saved, {only: patchedKinds, aliveServers: 0})
   const written = changes.filter(isText)

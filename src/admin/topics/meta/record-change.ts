@@ -11,7 +11,7 @@ import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
-import type {MetaReading} from '../../../meta/reading.js'
+import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {counted} from '../../messages/message.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -84,11 +84,7 @@ export async function prepareDelete(
   count: number | null,
 ): Promise<PreparedChange & {readonly needs: readonly Text[]}> {
   const key = ownKey(meta.keys, asked)
-  const found: KeyValue[] = []
-  if (count === null) {
-    const kv = await meta.get(key)
-    if (kv !== null) found.push(kv)
-  } else for await (const kv of meta.scan(key)) found.push(kv)
+  const found = count === null ? [await meta.get(key)].filter((kv) => kv !== null) : await keyValuesUnder(meta, key)
   if (count !== null && found.length !== count) {
     const detail = `${counted(found.length, 'key starts', 'keys start')} with ${key}, not ${count}`
     throw refused(detail, `to list them: vearchctl meta tree ${shellWord(key)}`)

@@ -10,7 +10,7 @@ import {Buffer} from 'node:buffer'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
-import type {MetaReading} from '../../../meta/reading.js'
+import {clusterKeyValues, type MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {subjectText} from '../../diagnosis/finding.js'
 import {messageText} from '../../messages/message.js'
@@ -90,8 +90,7 @@ function isSamePlace(one: string, other: string): boolean {
  */
 async function builtOn(meta: MetaReading, changes: readonly Change[], {end}: JournalledChange): Promise<string[]> {
   const revision = end?.phase === 'done' ? (end.revision ?? 0) : 0
-  const now = new Map<string, KeyValue>()
-  for await (const kv of meta.scan(meta.keys.all)) now.set(kv.key, kv)
+  const now = await clusterKeyValues(meta)
   const then = new Map(now)
   for (const {key, after} of changes) {
     if (after === null) then.delete(key)

@@ -5,7 +5,7 @@
 import {jsonOrNull} from '../../../entity/json.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import type {Keys} from '../../../meta/keys.js'
-import {type MetaReading, sourceOf} from '../../../meta/reading.js'
+import {keyValuesUnder, type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {diagnose} from '../../diagnosis/diagnose.js'
 import {type Finding, type Severity, subjectText} from '../../diagnosis/finding.js'
@@ -31,8 +31,7 @@ const codes = ['VC105', 'VC106', 'VC107', 'VC108', 'VC114', 'VC116', 'VC118', 'V
 
 /** Errors: NOT_FOUND if there is no metadata of the cluster. */
 export async function validateMeta(meta: MetaReading, schema: Schema): Promise<Listing<RecordFault>> {
-  const kvs: KeyValue[] = []
-  for await (const kv of meta.scan(meta.keys.all)) kvs.push(kv)
+  const kvs = await keyValuesUnder(meta, meta.keys.all)
   if (kvs.length === 0) throw noMetadata(meta)
   const metadata = metadataOf({keys: meta.keys, place: meta.place, revision: meta.revision}, kvs)
   const rows: RecordFault[] = [

@@ -1,6 +1,8 @@
 /** The progress of emptying a server: the replicas that it still has, and the changes that move them away. */
+
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
+import {keyValuesUnder} from '../../../meta/reading.js'
 import {readableRecord} from '../../session/records/records.js'
 import type {Session} from '../../session/session.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
@@ -41,9 +43,6 @@ export async function changesLeaving(session: Session, node: NodeId): Promise<Pa
 
 async function changesOf(session: Session): Promise<ReplicaChange[]> {
   const meta = await session.readAnew()
-  const changes: ReplicaChange[] = []
-  for await (const kv of meta.scan(meta.keys.replicaChangePrefix)) {
-    changes.push(readableRecord(kv) as unknown as ReplicaChange)
-  }
-  return changes
+  const kvs = await keyValuesUnder(meta, meta.keys.replicaChangePrefix)
+  return kvs.map((kv) => readableRecord(kv) as unknown as ReplicaChange)
 }

@@ -11,7 +11,7 @@ import {sentence} from '../../../../entity/sentence.js'
 import {writePrivately} from '../../../../env/files/private-file.js'
 import {refused, toCodedError} from '../../../../errors/coded-error.js'
 import {Differences} from '../../../../meta/offline/samples.js'
-import type {KeyValue} from '../../../../meta/store.js'
+import {keyValuesUnder} from '../../../../meta/reading.js'
 import type {Catalogue} from '../../../messages/message.js'
 import {Session} from '../../../session/session.js'
 import type {Redaction} from '../../../snapshot/bundle/redaction.js'
@@ -107,8 +107,7 @@ async function takeSample(
   try {
     const snapshot = await collectSnapshot(session)
     const {keys, revision} = snapshot.metadata
-    const kvs: KeyValue[] = []
-    for await (const kv of (await session.readingAt(revision)).scan(keys.all)) kvs.push(kv)
+    const kvs = await keyValuesUnder(await session.readingAt(revision), keys.all)
     const changes = differences.next(partsOf(snapshot, kvs, redaction))
     return {at: isoTime(snapshot.takenAtMs), revision, ...changes, failed: null}
   } catch (thrown) {
