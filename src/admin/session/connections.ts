@@ -186,6 +186,12 @@ export class Connections {
     return {...files, isInsecure: false, checksHost: secured.verify_host}
   }
 
+  /** The account and the certificates with which masters and routers are asked. */
+  async httpAccess(): Promise<Credentials & {readonly tls: HttpTls | null}> {
+    const [{user, password}, tls] = await Promise.all([this.credentials(), this.httpTls()])
+    return {user, password, tls}
+  }
+
   /** Sends the requests that nodes send to masters. */
   async nodeRequest(): Promise<NodeRequest> {
     const secured = await this.#securedHttp()

@@ -275,14 +275,13 @@ export class Session {
 
   async #masterCalls(): Promise<MasterCalls> {
     const {connections, signal} = this
-    const [masters, {user, password}, tls, {MasterCalls}] = await Promise.all([
+    const [masters, access, {MasterCalls}] = await Promise.all([
       this.masterUrls(),
-      connections.credentials(),
-      connections.httpTls(),
+      connections.httpAccess(),
       import('./master-calls.js'),
     ])
     const onAsk = this.#noteRequests(`masters ${masters.join(', ')}`)
-    return new MasterCalls({masters, user, password, tls, signal, leftMs: () => this.leftMs, onAsk})
+    return new MasterCalls({masters, ...access, signal, leftMs: () => this.leftMs, onAsk})
   }
 
   /** The partition servers of this program. `workMs` extends the timeout by the time that the requested work takes. */

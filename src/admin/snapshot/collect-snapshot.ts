@@ -213,23 +213,18 @@ export function namesMasters(session: Session): boolean {
 
 async function masterSources(session: Session): Promise<MasterSource[]> {
   if (!namesMasters(session)) return []
-  const {connections} = session
-  const [urls, {user, password}, tls] = await Promise.all([
-    connections.masterUrls(),
-    connections.credentials(),
-    connections.httpTls(),
-  ])
+  const [urls, access] = await Promise.all([session.connections.masterUrls(), session.connections.httpAccess()])
   return urls.map((url) => ({
     url,
-    get: (path, signal) => new MasterCalls({masters: [url], user, password, tls, signal}).get(path),
+    get: (path, signal) => new MasterCalls({masters: [url], ...access, signal}).get(path),
   }))
 }
 
 async function routerAsker({connections}: Session): Promise<RouterAsker> {
-  const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
+  const access = await connections.httpAccess()
   return async (address, signal) => {
     const masters = await connections.routerUrls([address])
-    const calls = new MasterCalls({masters, user, password, tls, signal, kind: 'router'})
+    const calls = new MasterCalls({masters, ...access, signal, kind: 'router'})
     return routerReportIn((await calls.get('/?ping=true')).data)
   }
 }

@@ -24,9 +24,9 @@ export async function registeredRouters(reading: MetaReading): Promise<string[]>
 /** The routers' own API. They are asked one after the other until one answers. */
 export async function routerCalls(session: Session, routers: readonly string[]): Promise<MasterCalls> {
   const {connections, signal, options} = session
-  const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
+  const access = await connections.httpAccess()
   const onAsk = (question: string) => options.onAsk?.(question)
-  return new MasterCalls({masters: routers, user, password, tls, signal, kind: 'router', onAsk})
+  return new MasterCalls({masters: routers, ...access, signal, kind: 'router', onAsk})
 }
 
 /** Whether all of the routers take vectors as base64. One that does not answer counts as if it did not. */

@@ -69,7 +69,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     {connections, signal, env: {clock}}: Session,
     options: Pick<UpsertCallsOptions, 'db' | 'space' | 'routers' | 'window' | 'onWait'>,
   ): Promise<UpsertCalls<D>> {
-    const [{user, password}, tls] = await Promise.all([connections.credentials(), connections.httpTls()])
+    const {user, password, tls} = await connections.httpAccess()
     return new UpsertCalls({...options, user, password, tls, signal, clock})
   }
 

@@ -18,16 +18,12 @@ export async function routerCache(session: Session, db: string, space: string): 
   const {connections, target, signal} = session
   if (target.routers === null)
     throw new CodedError('USAGE', sentence`--router is missing`, {hint: sentence`example: --router 10.0.0.8:9001`})
-  const [routers, {user, password}, tls] = await Promise.all([
-    connections.routerUrls(target.routers),
-    connections.credentials(),
-    connections.httpTls(),
-  ])
+  const [routers, access] = await Promise.all([connections.routerUrls(target.routers), connections.httpAccess()])
   const path = cachePath(db, space)
   const found: {router: string; value: unknown}[] = []
   const warnings: string[] = []
   for (const router of routers) {
-    const calls = new MasterCalls({masters: [router], user, password, tls, signal, kind: 'router'})
+    const calls = new MasterCalls({masters: [router], ...access, signal, kind: 'router'})
     try {
       found.push({router, value: (await calls.get(path)).data})
     } catch (thrown) {
