@@ -9,7 +9,6 @@ import {CodedError} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import {cordonRecord} from '../../plan/node-plans.js'
 import {unknownNode} from '../../session/node-calls.js'
-import type {CordonRecord} from '../../session/records/metadata.js'
 import {recordsUnder} from '../../session/records/records.js'
 import {type PreparedAction, recordChange} from './prepared-action.js'
 
@@ -29,20 +28,17 @@ export async function cordon(meta: MetaReading, node: NodeId, reason: string, no
   const server = servers.get(node)?.value ?? failServers.get(node)?.value.server
   // A server whose record cannot be read may be cordoned too.
   if (server === undefined && !places.some((key) => broken.has(key))) throw unknownNode(node)
-  return change(meta, node, cordonRecord(reason, nowMs, server ?? {}))
+  const key = keys.cordon(node)
+  const change = {key, before: await meta.get(key), after: stringifyJson(cordonRecord(reason, nowMs, server ?? {}))}
+  const row = {node, cordoned: true, reason}
+  return recordChange({action: `node cordon ${node}`, step: `cordon node ${node}`, row}, change)
 }
 
 /** Errors: NOT_FOUND. */
 export async function uncordon(meta: MetaReading, node: NodeId): Promise<CordonChange> {
-  return change(meta, node, null)
-}
-
-async function change(meta: MetaReading, node: NodeId, after: CordonRecord | null): Promise<CordonChange> {
   const key = meta.keys.cordon(node)
   const before = await meta.get(key)
-  if (before === null && after === null) throw new CodedError('NOT_FOUND', `node ${node} is not cordoned`)
-  const verb = after === null ? 'uncordon' : 'cordon'
-  const value = after === null ? null : stringifyJson(after)
-  const row = {node, cordoned: after !== null, reason: after?.reason ?? null}
-  return recordChange({action: `node ${verb} ${node}`, step: `${verb} node ${node}`, row}, {key, before, after: value})
+  if (before === null) throw new CodedError('NOT_FOUND', `node ${node} is not cordoned`)
+  const row = {node, cordoned: false, reason: null}
+  return recordChange({action: `node uncordon ${node}`, step: `uncordon node ${node}`, row}, {key, before, after: null})
 }
