@@ -46,3 +46,9 @@ export function asRead<T>(key: string, stored: Stored<T> | null): NonNullable<Tr
 export function replacing<T>(stored: Stored<T>, value: T): Amendment<T> {
   return {transaction: {compare: [unchanged(stored)], then: [putRecord(stored.key, value)]}, result: value}
 }
+
+/** The amendment that deletes a record and the keys that go with it, unless it has changed since it was read. */
+export function deleting(stored: Stored<unknown>, ...others: readonly string[]): Amendment<void> {
+  const then = [stored.key, ...others].map((key) => ({type: 'delete', key}) as const)
+  return {transaction: {compare: [unchanged(stored)], then}, result: undefined}
+}

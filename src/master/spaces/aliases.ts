@@ -9,7 +9,7 @@ import type {RequestContext} from '../../entity/request.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
-import {amend, asRead, type ConditionalWrite} from '../amend.js'
+import {amend, asRead, type ConditionalWrite, deleting} from '../amend.js'
 import {type Call, type Dependencies, findDb, findSpace, requireValidName} from '../dependencies.js'
 
 /** Below etcd's limit of 128 operations in a transaction. */
@@ -54,10 +54,7 @@ export class Aliases {
     await amend(repository.store, call, async () => {
       const stored = await repository.alias(name, call)
       if (stored === null || !isSeen(stored, call)) throw new CodedError('ALIAS_NOT_EXIST', `alias:[${name}]`)
-      return {
-        transaction: {compare: asRead(stored.key, stored), then: [{type: 'delete', key: stored.key}]},
-        result: undefined,
-      }
+      return deleting(stored)
     })
   }
 

@@ -1,8 +1,8 @@
 import type {Db} from '../../entity/db.js'
 import {dbId} from '../../entity/ids.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {absent, putRecord, unchanged} from '../../meta/repository.js'
-import {amend, replacing} from '../amend.js'
+import {absent, putRecord} from '../../meta/repository.js'
+import {amend, deleting, replacing} from '../amend.js'
 import {type Call, type Dependencies, findDb, requireValidName} from '../dependencies.js'
 import {askServers, nextIds} from '../sequences.js'
 
@@ -72,13 +72,7 @@ export class Databases {
       const {id, name} = db.value
       if ((await store.count(keys.spacesOf(id), {signal})) > 0)
         throw new CodedError('DB_NOT_EMPTY', `db:[${name}] has spaces`)
-      return {
-        transaction: {
-          compare: [unchanged(db)],
-          then: [keys.db(id), keys.dbId(name), keys.dbName(id)].map((key) => ({type: 'delete' as const, key})),
-        },
-        result: undefined,
-      }
+      return deleting(db, keys.dbId(name), keys.dbName(id))
     })
   }
 
