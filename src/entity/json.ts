@@ -111,3 +111,12 @@ export function jsonType(value: unknown): string {
   if (Array.isArray(value)) return 'array'
   return typeof value === 'boolean' ? 'bool' : typeof value === 'bigint' ? 'number' : typeof value
 }
+
+/** Omits the keys whose value is undefined. */
+export function withoutUndefined<T extends Readonly<Record<string, unknown>>>(
+  values: T,
+): {[K in keyof T]?: Exclude<T[K], undefined>} {
+  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as {
+    [K in keyof T]?: Exclude<T[K], undefined>
+  }
+}

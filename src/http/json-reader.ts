@@ -193,12 +193,3 @@ const isWithin = {
 function within(min: number, max: number): (value: unknown) => boolean {
   return (value) => typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max
 }
-
-/** Omits the keys whose value is undefined. */
-export function withoutUndefined<T extends Readonly<Record<string, unknown>>>(
-  values: T,
-): {[K in keyof T]?: Exclude<T[K], undefined>} {
-  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined)) as {
-    [K in keyof T]?: Exclude<T[K], undefined>
-  }
-}

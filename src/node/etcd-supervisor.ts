@@ -22,6 +22,7 @@ import {once} from 'node:events'
 import {createServer} from 'node:net'
 import {dirname, join} from 'node:path'
 import {createInterface} from 'node:readline'
+import {withoutUndefined} from '../entity/json.js'
 import {sentence, type Text} from '../entity/sentence.js'
 import {writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
@@ -275,12 +276,7 @@ export class EtcdSupervisor {
   async #canWrite(): Promise<boolean> {
     const {user, password} = this.spec
     const store = new EtcdStore(
-      {
-        endpoints: [this.endpoint],
-        ...(this.#tls && {tls: this.#tls}),
-        ...(user === undefined ? {} : {user}),
-        ...(password === undefined ? {} : {password}),
-      },
+      {endpoints: [this.endpoint], ...withoutUndefined({tls: this.#tls, user, password})},
       // `#obstacle` has a better reason than the failed attempts of this store.
       {...this.env, log: silentLog},
     )

@@ -1,6 +1,6 @@
 /** Parses the answers of a master's API, of this program or of a real Vearch. Missing fields are tolerated. */
 import type {NodeId} from '../../entity/ids.js'
-import {isObject} from '../../entity/json.js'
+import {isObject, withoutUndefined} from '../../entity/json.js'
 import type {PartitionInfo, RaftStatus, ServerStats} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
@@ -146,8 +146,7 @@ function detailsIn(health: unknown): Map<string, Partial<PartitionInfo>> {
   for (const space of objectsAmong(health).flatMap((db) => objectsIn(db, 'spaces'))) {
     for (const {pid, node_id, raft_status, path, unreachable} of infosIn(space.partitions)) {
       if (raft_status === undefined) continue
-      const more = {...(path === undefined ? {} : {path}), ...(unreachable === undefined ? {} : {unreachable})}
-      found.set(`${node_id ?? raft_status.NodeID} ${pid}`, {raft_status, ...more})
+      found.set(`${node_id ?? raft_status.NodeID} ${pid}`, {raft_status, ...withoutUndefined({path, unreachable})})
     }
   }
   return found

@@ -2,10 +2,12 @@
  * The routes for backups and restores, as Vearch has them. In addition the storage can be a directory (`directory`), a
  * restore can have another source and another number of replicas, and the progress says why a task failed.
  */
+
 import {isAbsolute} from 'node:path'
 import {isAllowed, isPlainPath, parseEndpoint, regionOf, storageAddress} from '../../backup/storage-address.js'
 import type {BackupStorage} from '../../entity/backup.js'
 import {type BackupSchedule, everySpace, keepSecondsDefault} from '../../entity/backup-schedule.js'
+import {withoutUndefined} from '../../entity/json.js'
 import type {RequestContext} from '../../entity/request.js'
 import {allows, builtInRoles, rootRoleName} from '../../entity/role.js'
 import {type CodedError, paramError} from '../../errors/coded-error.js'
@@ -13,7 +15,7 @@ import type {BackupRequest, BegunBackup} from '../../master/backup/backups.js'
 import type {RestoreRequest} from '../../master/backup/restores.js'
 import type {Master} from '../../master/master.js'
 import {bindFault, denied, statusByCode} from '../envelope.js'
-import {JsonReader, readWhole, withoutUndefined} from '../json-reader.js'
+import {JsonReader, readWhole} from '../json-reader.js'
 import type {Needed} from '../privilege.js'
 import type {Handler, RouteSpec} from '../route.js'
 

@@ -3,7 +3,7 @@
 import type {Alias} from '../../entity/alias.js'
 import type {MemoryLimit, RequestLimit, SlowSearchIsolation} from '../../entity/cluster-config.js'
 import {dbId, type NodeId, nodeId, type PartitionId, partitionId, spaceId} from '../../entity/ids.js'
-import {isObject} from '../../entity/json.js'
+import {isObject, withoutUndefined} from '../../entity/json.js'
 import type {LeaderReport, ReplicaState} from '../../entity/partition.js'
 import {roleLimits} from '../../entity/role.js'
 import type {SpaceConfig} from '../../entity/space.js'
@@ -16,7 +16,7 @@ import type {ResourceLimit} from '../../master/settings.js'
 import type {DbServersChange} from '../../master/spaces/databases.js'
 import type {SpaceUpdate} from '../../master/spaces/spaces.js'
 import {bindFault} from '../envelope.js'
-import {JsonReader, readWhole, withoutUndefined, withSpelling} from '../json-reader.js'
+import {JsonReader, readWhole, withSpelling} from '../json-reader.js'
 import {indexParams} from './index-params.js'
 
 /** Keys of a space that the server sets. Clients may send a space as they have read it. */

@@ -3,7 +3,9 @@
  * The master that holds the leader-elected task carries them out (`replica-change-runner.ts`), whether or not a client
  * waits.
  */
+
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
+import {withoutUndefined} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import {type ChangeReason, cancelledOnRequest, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {identityOf, type Space} from '../../entity/space.js'
@@ -205,10 +207,7 @@ export class ReplicaChanges {
         partition_id: id,
         space_id: space.value.id,
         db_id: space.value.db_id,
-        ...(add === undefined ? {} : {add}),
-        ...(remove === undefined ? {} : {remove}),
-        ...(replica_num === undefined ? {} : {replica_num}),
-        ...(bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}),
+        ...withoutUndefined({add, remove, replica_num, bytes_per_second: bytesPerSecond}),
         reason,
         state: 'running',
         step: 'begin',

@@ -4,6 +4,7 @@
  * A process that does not answer is named in `errors`, so that it is not mistaken for idle. A partition server's call is shown with
  * the client of the router request that caused it, if that request is listed too.
  */
+import {withoutUndefined} from '../../entity/json.js'
 import type {RequestRates, RequestRecord, ServedBy} from '../../entity/request-record.js'
 import type {Server} from '../../entity/server.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
@@ -124,12 +125,7 @@ export class ServedRequests {
     return records.map(({db_id: id, ...record}) => {
       const db = id === undefined ? undefined : dbs.get(id)
       const {client, user} = ofRouters.get(record.part_of ?? '') ?? {}
-      return {
-        ...record,
-        ...(db === undefined ? {} : {db_name: db.name}),
-        ...(client === undefined ? {} : {client}),
-        ...(user === undefined ? {} : {user}),
-      }
+      return {...record, ...withoutUndefined({db_name: db?.name, client, user})}
     })
   }
 }

@@ -10,6 +10,7 @@
 import {type FieldSpec, type IndexSpec, isNormalised} from '../../entity/field.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import {indexesFault, isCosine, mergedIndexes, withoutIndex} from '../../entity/index-rules.js'
+import {withoutUndefined} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {isSameSpace, type Space} from '../../entity/space.js'
@@ -228,12 +229,11 @@ export class Indexes {
 
   #replicaState(id: PartitionId, node: NodeId, found: PartitionInfo | string): ReplicaBuildState {
     const {view} = this.dependencies
-    const ip = view.servers.get(node)?.ip
-    const shared = {node_id: node, ...(ip === undefined ? {} : {ip})}
     const isLeader = view.partitions.get(id)?.leader_name === node
-    if (typeof found === 'string') return {...shared, is_leader: isLeader, index_status: 0, error: found}
-    const {index_status, index_build_state: state} = found
-    return {...shared, is_leader: isLeader, index_status, ...(state === undefined ? {} : {index_build_state: state})}
+    const shared = {node_id: node, ...withoutUndefined({ip: view.servers.get(node)?.ip}), is_leader: isLeader}
+    if (typeof found === 'string') return {...shared, index_status: 0, error: found}
+    const {index_status, index_build_state} = found
+    return {...shared, index_status, ...withoutUndefined({index_build_state})}
   }
 }
 

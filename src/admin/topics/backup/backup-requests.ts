@@ -3,7 +3,7 @@
  * command sends its request again, and what was stored already is not stored twice.
  */
 import {secondText} from '../../../backup/log/log-index.js'
-import {isObject} from '../../../entity/json.js'
+import {isObject, withoutUndefined} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {withTimeout} from '../../../env/tasks/with-timeout.js'
 import {CodedError, isError, toCodedError, tolerating} from '../../../errors/coded-error.js'
@@ -31,14 +31,13 @@ interface BackupChoices {
 
 export function backupRequest({db, space}: SpaceName, storage: NamedStorage, choices: BackupChoices): MasterRequest {
   const {isFull, bytesPerSecond, version} = choices
-  const rate = bytesPerSecond === undefined ? {} : {bytes_per_second: bytesPerSecond}
-  const named = version === undefined ? {} : {version_id: version}
+  const given = withoutUndefined({bytes_per_second: bytesPerSecond, version_id: version})
   return {
     action: 'backup create',
     step: `back up ${db}/${space}`,
     method: 'POST',
     path: `/backup${spacePath(db, space)}`,
-    body: {command: 'backup', backup_type: isFull ? 'full' : 'incremental', ...rate, ...named, ...storage.body},
+    body: {command: 'backup', backup_type: isFull ? 'full' : 'incremental', ...given, ...storage.body},
     ...usingStorage(storage, bytesPerSecond !== undefined),
   }
 }

@@ -5,6 +5,7 @@
 
 import type {Scope} from '../../../entity/account.js'
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import {withoutUndefined} from '../../../entity/json.js'
 import {partitionChangeUnderWay} from '../../../entity/partition-change.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {diagnose, catalogue as doctorChecks} from '../../diagnosis/diagnose.js'
@@ -291,9 +292,8 @@ function* shownChanges(snapshot: ClusterSnapshot): Iterable<ShownChange> {
     if (change === null) continue
     const {add, remove, step, waits_for: waitsFor} = change
     const space = listing === null ? '' : spaceName(snapshot, listing.space.value)
-    const nodes = {...(add === undefined ? {} : {add}), ...(remove === undefined ? {} : {remove})}
     const command = `vearchctl partitions show ${partition}`
-    yield {kind: 'replica', partition, step, waitsFor, space, ...nodes, command}
+    yield {kind: 'replica', partition, step, waitsFor, space, ...withoutUndefined({add, remove}), command}
   }
   for (const {value} of snapshot.metadata.spaces.values()) {
     const change = partitionChangeUnderWay(value)
