@@ -21,7 +21,10 @@ interface PageOptions {
  * metrics have it.
  */
 export async function etcdQuota(endpoint: string, clock: Pick<Clock, 'after'>, options: PageOptions = {}) {
-  return quotaIn((await etcdPage(endpoint, '/metrics', clock, options)) ?? '')
+  // `metrics` is in the text format of Prometheus.
+  const metrics = (await etcdPage(endpoint, '/metrics', clock, options)) ?? ''
+  const [, bytes = '0'] = /^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics) ?? []
+  return Number(bytes) > 0 ? Number(bytes) : null
 }
 
 /** The body, whatever the status is; null if there is no answer within a second. */
@@ -41,10 +44,4 @@ export async function etcdPage(
   return withTimeout({clock, signal: given}, Math.min(timeoutMs, timeoutMsMax), (signal) =>
     ask(isSecure, signal).catch((thrown) => (tls?.isOptional && speaksNoTls(thrown) ? ask(false, signal) : null)),
   ).catch(() => null)
-}
-
-/** `metrics` is in the text format of Prometheus. */
-function quotaIn(metrics: string): number | null {
-  const [, bytes = '0'] = /^etcd_server_quota_backend_bytes (\S+)$/m.exec(metrics) ?? []
-  return Number(bytes) > 0 ? Number(bytes) : null
 }
