@@ -19,7 +19,7 @@ import type {HeldSpace, PartitionBytes, PartitionInfo, QuarantinedReplica, Unope
 import type {Registration} from '../entity/server.js'
 import {fieldsVersionOf, isSameSpace, type Space, type SpaceIdentity} from '../entity/space.js'
 import {someAtOnce} from '../env/tasks/some-at-once.js'
-import {CodedError, refused, toCodedError} from '../errors/coded-error.js'
+import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {HighestIds} from '../meta/highest-ids.js'
 import type {PsRequest} from '../rpc/ps-api.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
@@ -139,8 +139,9 @@ export class Partitions {
     for (const {id, space} of [...this.#orphans, ...this.opened().filter(({stopped}) => !stopped)]) {
       if (space === null || fieldsVersionOf(space) <= (known.get(space.id) ?? -1)) continue
       const key = `${space.id} ${space.uuid}`
-      const {space: seen = space, partitionIds = []} = held.get(key) ?? {}
-      held.set(key, {space: seen.version > space.version ? seen : space, partitionIds: [...partitionIds, id]})
+      const {space: seen = space, partitionIds = [], versions = []} = held.get(key) ?? {}
+      const newest = seen.version > space.version ? seen : space
+      held.set(key, {space: newest, partitionIds: [...partitionIds, id], versions: [...versions, space.version]})
     }
     return [...held.values()]
   }
@@ -209,8 +210,10 @@ export class Partitions {
     return this.#asOwner(id, owner, async (lifecycle) => {
       const joinedBy = await lifecycle.files.joinedBy()
       if (joinedBy > change) {
-        throw refused(
+        throw new CodedError(
+          'GUARD_FAILED',
           `the replica of partition ${id} on this node belongs to change ${joinedBy}, which is later than change ${change}`,
+          {facts: {joinedBy}},
         )
       }
       return lifecycle.quarantine(reason)

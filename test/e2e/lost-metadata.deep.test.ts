@@ -136,3 +136,43 @@ it('a record from a replica that had missed a new field is repaired when the oth
     .poll(async () => (await cluster.request('POST', '/document/query', read)).body.data, {timeout: 20_000})
     .toMatchObject({documents: [{price: 3}]})
 })
+
+it.each([
+  ['learning', 'membership.propose.after'],
+  ['moved', 'apply.space.before'],
+])('a space returns with the replica that it was adding, and can be moved again: %s', async (name, failpoint) => {
+  const {db_id, id, partitions} = await filled(name, {partition_num: 1, replica_num: 1})
+  const first = Number(partitions[0]?.replicas?.[0])
+  const [second, third] = [(first % 3) + 1, ((first + 1) % 3) + 1]
+  const move = (from: number, to: number, wait = true) =>
+    cluster.ask('POST', '/partitions/move_replica?timeout=30000', {partition_ids: [partitions[0]?.id], from, to, wait})
+  await move(first, third)
+  await move(third, second)
+  const restart = async (environment: Record<string, string>) => {
+    for (const {process} of cluster.servers) {
+      await process.end()
+      process.environment = environment
+      process.start()
+    }
+    await Promise.all(cluster.servers.map(({process}) => process.whenReady()))
+  }
+  await restart({VEARCHCTL_FAILPOINTS: `${failpoint}=crash`})
+  await serves(name)
+  await move(second, third, false)
+  await until('a server has crashed', async () => cluster.servers.some(({process}) => !process.isRunning))
+  await withoutMaster(async (data) => {
+    await Promise.all([...cluster.servers, ...cluster.routers].map(({process}) => process.end('SIGKILL')))
+    await rm(data, {recursive: true})
+  })
+  cluster.routers[0]?.process.start()
+  await restart({})
+
+  await change('meta', 'recover', `space/${db_id}/${id}`, '--as', `web/${name}`)
+  await expect.poll(() => missingIn(cluster, at(name), ids), {timeout: 30_000}).toEqual([])
+  const colour = async () => (await cluster.ask<{status: string}>('GET', `/dbs/web/spaces/${name}`)).status
+  await expect.poll(colour, {timeout: 30_000}).toBe('green')
+  const running = () => cluster.ask('GET', '/schedule/replica_changes?running=true')
+  await expect.poll(running, {timeout: 30_000}).toMatchObject({count: 0})
+  // This replica has joined by change 3, and the ids of changes have begun again.
+  await move(third, first)
+})

@@ -1,8 +1,10 @@
 /** The spaces that the metadata lacks, or has with older fields, as their servers have stored them. */
-import type {PartitionId} from '../../entity/ids.js'
+import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {groupBy} from '../../entity/maps.js'
+import type {Partition} from '../../entity/partition.js'
 import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import type {PendingPartition} from '../../entity/removal.js'
+import type {HeldSpace} from '../../entity/report.js'
 import {fieldsVersionOf, isSameSpace, type Space} from '../../entity/space.js'
 import {type ClusterSnapshot, spaceName} from './cluster-snapshot.js'
 
@@ -13,6 +15,8 @@ export interface StoredSpace {
   readonly lacking: readonly PartitionId[]
   /** The partitions that it has replaced or dropped, and servers still have. A removal puts them into quarantine. */
   readonly former: readonly PendingPartition[]
+  /** The replicas that were being added, and that the record does not list yet. */
+  readonly joining: readonly {readonly partition_id: PartitionId; readonly add: NodeId}[]
 }
 
 export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpace[] {
@@ -32,8 +36,17 @@ export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpa
     const listed = new Set(everyPartition(space).map(({id}) => id))
     const unlisted = new Set(own.flatMap(({partitionIds}) => partitionIds).filter((id) => !listed.has(id)))
     const former = [...unlisted].map((partition) => ({partition, nodes: holders(partition), unused: true as const}))
-    return {space: {...space, partitions}, lacking: lacking.map(({id}) => id), former}
+    const joining = partitions.flatMap((partition) => newMember(partition, own))
+    return {space: {...space, partitions}, lacking: lacking.map(({id}) => id), former, joining}
   })
+}
+
+/** An unlisted replica with a record as new as those of the listed ones. A former member has an older one, and must stay closed. */
+function newMember({id, replicas = []}: Partition, copies: readonly (HeldSpace & {readonly node: NodeId})[]) {
+  const versionOn = ({partitionIds, versions}: HeldSpace) => versions?.[partitionIds.indexOf(id)] ?? 0
+  const listed = Math.max(0, ...copies.filter(({node}) => replicas.includes(node)).map(versionOn))
+  const found = copies.find((copy) => listed > 0 && !replicas.includes(copy.node) && versionOn(copy) >= listed)
+  return found === undefined ? [] : {partition_id: id, add: found.node}
 }
 
 /** The records in the metadata that have older fields than `space`, which a server has stored. */

@@ -155,8 +155,22 @@ export class ReplicaChangeRunner {
         return this.#record(change, next.replicas, call)
       case 'retire': {
         const reason = `replica change ${change.id} (${change.reason}) removed the partition from node ${next.node}`
-        const request = {partitionId, owner, change: change.id, reason}
-        await callServer(dependencies, next.node, 'retireReplica', request, call, joinTimeoutMs)
+        const retire = (id: number) =>
+          callServer(
+            dependencies,
+            next.node,
+            'retireReplica',
+            {partitionId, owner, change: id, reason},
+            call,
+            joinTimeoutMs,
+          )
+        await retire(change.id).catch(async (thrown: unknown) => {
+          // If no later change is recorded, the replica has its higher id from metadata that was lost.
+          const {joinedBy} = toCodedError(thrown).facts
+          const stored = await dependencies.repository.replicaChange(partitionId, call)
+          if (typeof joinedBy !== 'number' || stored?.value.id !== change.id) throw thrown
+          await retire(joinedBy)
+        })
       }
     }
   }

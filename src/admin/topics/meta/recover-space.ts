@@ -10,6 +10,7 @@ import type {Removal} from '../../../entity/removal.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
+import {replicasOf} from '../../../master/spaces/space-removal.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import {proposal} from '../../session/changes/proposal.js'
 import type {Session} from '../../session/session.js'
@@ -20,7 +21,8 @@ import {type SpaceName, spaceNamed} from '../entities/space-row.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
 import {applyChange, type ChangedKey, ownKey, schemaObjections} from './record-change.js'
 
-const neverDeleted = {aliases: [], changes: [], time_stamp: 0, kept_until: 0}
+const neverDeleted = {aliases: [], time_stamp: 0, kept_until: 0}
+const resumed = {id: 1, reason: 'change_member', state: 'running', step: 'begin', waits_for: ''} as const
 const pollMs = 200
 const servingWithinMs = 30_000
 
@@ -61,7 +63,8 @@ export async function spaceFromServers(
 }
 
 /** The keys and values to write. Errors: DB_NOT_EXIST; GUARD_FAILED if the name or a partition id is taken; PARAM_ERROR. */
-function recordsOf({metadata, partitions}: ClusterSnapshot, found: StoredSpace, {db: db_name, space: name}: SpaceName) {
+function recordsOf(snapshot: ClusterSnapshot, found: StoredSpace, {db: db_name, space: name}: SpaceName) {
+  const {metadata, partitions, takenAtMs} = snapshot
   const {keys, dbs, spaces} = metadata
   const fault = nameFault('db', db_name) ?? nameFault('space', name)
   if (fault !== null) throw paramError(fault)
@@ -74,12 +77,15 @@ function recordsOf({metadata, partitions}: ClusterSnapshot, found: StoredSpace, 
     throw refused(sentence`space ${`${db_name}/${name}`} already exists`, sentence`choose another name with --as`)
   // Until its first change, servers keep the record from before the space was enabled.
   const space = {...inDb(found.space, db.id), name, enabled: true, version: found.space.version + 1}
-  const pending = everyPartition(space).map(({id, replicas = []}) => ({partition: id, nodes: replicas}))
+  const {id: space_id, uuid: space_uuid = '', db_id} = space
+  const began = Math.floor(takenAtMs / 1_000)
+  // A new member may be the only one that has the newest writes. Its change goes on, and records the members that raft has.
+  const changes = found.joining.map((member) => ({...resumed, ...member, space_id, db_id, since: began, began}))
+  const pending = replicasOf(everyPartition(space), changes)
   const taken = pending.find(({partition: id}) => partitions.get(id)?.listing || partitions.get(id)?.isRemoved)
   if (taken !== undefined) throw refused(sentence`partition ${taken.partition} is deleted or belongs to another space`)
   const returning = space.partitions.map(({id}) => id)
-  const deletion: DeletionRecord = {...neverDeleted, db_name, space, pending, returning}
-  const {id: space_id, uuid: space_uuid = '', db_id} = space
+  const deletion: DeletionRecord = {...neverDeleted, db_name, space, changes, pending, returning}
   const removal: Removal = {space_id, space_uuid, db_id, name, time_stamp: 0, pending: found.former}
   // As in a creation, the db is written even if it exists, which guards the name, and against a deletion of the db.
   const records: [key: string, value: string][] = [
