@@ -97,11 +97,7 @@ export class PartitionChanges {
     if (operator === 'DROP') return this.#dropRange(dbName, name, partition_name ?? '', update.isPurge === true, call)
     if (operator === 'ADD') return this.#addRanges(dbName, name, partition_rule, call)
     if (operator !== '') throw paramError(`operator_type:[${operator}] should be ADD or DROP`)
-    if (partition_name || partition_rule) {
-      throw paramError('operator_type should be ADD or DROP', {
-        hint: '"ADD" needs "partition_rule" with the new "ranges", and "DROP" needs "partition_name"',
-      })
-    }
+    if (partition_name || partition_rule) throw paramError('operator_type should be ADD or DROP')
     return this.#setNumber(dbName, name, update.partition_num ?? 0, call)
   }
 
@@ -259,10 +255,8 @@ export class PartitionChanges {
     if (isUnfinished()) {
       const delay = this.delayOf(id)
       const why = delay === null ? '' : `; the last step failed: ${delay}`
-      throw new CodedError('TIMEOUT', `the partitions of space:[${name}] are still being changed${why}`, {
-        outcome: 'unknown',
-        hint: 'the masters go on; "partition_change" in the record of the space says how it ends',
-      })
+      const detail = `the partitions of space:[${name}] are still being changed${why}; the masters go on`
+      throw new CodedError('TIMEOUT', detail, {outcome: 'unknown'})
     }
     const space = view.spaces.get(id)
     if (space === undefined) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}] was deleted`)

@@ -44,10 +44,8 @@ export function changeFault(wanted: WantedChange, observed: ObservedReplicas): C
     )
   }
   if (voters === null) {
-    return new CodedError('PARTITION_NO_LEADER', `${of} has no leader, which is needed to change its replicas`, {
-      retryable: true,
-      hint: 'Start the servers that have its replicas.',
-    })
+    const detail = `${of} has no leader, which is needed to change its replicas; start the servers that have them`
+    return new CodedError('PARTITION_NO_LEADER', detail, {retryable: true})
   }
   if (add !== undefined && voters.includes(add)) return paramError(`${of} already has a replica on node:[${add}]`)
   if (remove !== undefined && !voters.includes(remove)) return paramError(`${of} has no replica on node:[${remove}]`)

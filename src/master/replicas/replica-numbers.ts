@@ -46,8 +46,8 @@ export class ReplicaNumbers {
       .map(({id, replicas: holders = []}) => {
         const add = placeOne([...view.servers.values()], load, {...pool, holders, labelOf})
         if (add === null) {
-          const detail = `no server can take one more replica of partition:[${id}], need ${goal} replicas`
-          throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true, hint: 'Start more servers.'})
+          const detail = `no server can take one more replica of partition:[${id}], need ${goal} replicas; start more servers`
+          throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true})
         }
         load.set(add, (load.get(add) ?? 0) + 1)
         return {partition: id, add}

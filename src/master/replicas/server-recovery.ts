@@ -68,8 +68,8 @@ export class ServerRecovery {
       const isThere = (partition.replicas ?? []).includes(add)
       const place = isThere ? this.#place(space, partition, lost.name, load) : add
       if (place !== null) return {partition: partition.id, remove: lost.name, add: place}
-      const detail = `partition:[${partition.id}] already has a replica on node:[${add}], and no other server can take one`
-      throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true, hint: 'Start more servers.'})
+      const detail = `partition:[${partition.id}] already has a replica on node:[${add}], and no other server can take one; start more servers`
+      throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true})
     })
     await this.#carryOut(wanted, 'recover_server', call)
     await this.#forgetFailed(lost.name, call)

@@ -65,8 +65,5 @@ export function newPartitions({view}: Dependencies, db: Db, servers: readonly Se
 
 function notEnough({replica_num: needed}: Wanted, available: number, reason?: string): CodedError {
   const text = reason ?? `not enough partition servers, need ${needed} replicas but only have ${available}`
-  return new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', text, {
-    retryable: true,
-    hint: `start more servers, or pass "replica_num": ${Math.max(available, 1)}`,
-  })
+  return new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', text, {retryable: true})
 }
