@@ -4,18 +4,8 @@ import {findingText} from '../diagnosis/finding.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {PlanJournal} from './plan-journal.js'
 
-/** The findings at the time when a plan was made, and those among them that are resolved. */
-export interface Baseline {
-  readonly known: ReadonlySet<string>
-  readonly gone: readonly string[]
-}
-
-/** Errors: NOT_FOUND if no findings were stored with the plan. */
-export async function baselineOf(
-  journal: Pick<PlanJournal, 'findings'>,
-  plan: string,
-  snapshot: ClusterSnapshot,
-): Promise<Baseline> {
+/** The findings from when the plan was made, and those among them that are resolved. Errors: NOT_FOUND if none were stored. */
+export async function baselineOf(journal: Pick<PlanJournal, 'findings'>, plan: string, snapshot: ClusterSnapshot) {
   const before = await journal.findings(plan)
   if (before === null) {
     throw new CodedError('NOT_FOUND', `the findings from when plan ${plan} was made are not on this machine`, {

@@ -3,7 +3,6 @@ import type {NodeId} from '../../entity/ids.js'
 import {paramError} from '../../errors/coded-error.js'
 import {Balance, type Moves, poolsOf, type RebalanceMeasure} from '../diagnosis/placement/balance.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
-import type {Plan} from './plan.js'
 import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
 
 export interface RebalanceOptions extends Pick<DraftOptions, 'force'> {
@@ -13,11 +12,6 @@ export interface RebalanceOptions extends Pick<DraftOptions, 'force'> {
   /** Balancing stops at this score. */
   readonly threshold?: number
   readonly maxMoves?: number
-}
-
-export interface Rebalance {
-  readonly plan: Plan
-  readonly pools: readonly PoolBalance[]
 }
 
 export interface PoolBalance {
@@ -32,7 +26,7 @@ const maxMovesDefault = 20
 /** A larger plan would take so long that its figures would be outdated before its end. */
 const maxMovesMax = 1_000
 
-export function planRebalance(snapshot: ClusterSnapshot, options: RebalanceOptions): Rebalance {
+export function planRebalance(snapshot: ClusterSnapshot, options: RebalanceOptions) {
   const {by, space, threshold = thresholdDefault, maxMoves = maxMovesDefault, force = []} = options
   if (!(maxMoves > 0 && maxMoves <= maxMovesMax)) throw paramError(`a plan has at most ${maxMovesMax} moves`)
   const percent = options.threshold === undefined ? null : Math.round(threshold * 100)

@@ -10,11 +10,6 @@ import type {Source} from './answer.js'
 import {type ClusterSnapshot, clusterSnapshot} from './cluster-snapshot.js'
 import {intendedReplicas, type ObservedPartition, type ObservedReplica} from './observed-partition.js'
 
-export interface Divergence {
-  readonly applied: number
-  readonly replicas: readonly ReplicaContent[]
-}
-
 export interface ReplicaContent {
   readonly node: NodeId
   readonly docs: number
@@ -23,7 +18,7 @@ export interface ReplicaContent {
   readonly isOfVearch?: boolean
 }
 
-export function divergence({replicas}: ObservedPartition): Divergence[] {
+export function divergence({replicas}: ObservedPartition) {
   return [...contentsByApplied(replicas.values())]
     .filter(([, contents]) => contents.some((one) => !isAlike(one, contents[0] ?? one)))
     .map(([applied, contents]) => ({applied, replicas: contents}))

@@ -73,14 +73,8 @@ export async function readLogPart(
   return {lines: lines.filter((line) => !oldest.has(line)), position: read, strange, cut: [...cut]}
 }
 
-interface Piece {
-  readonly text: string
-  readonly endsAt: number
-  readonly isCut: boolean
-}
-
 /** Returns only complete lines, because the last one may be partly written. Returns null if the file was rotated away meanwhile. */
-async function endOf(disk: Disk, path: string, from: number): Promise<Piece | null> {
+async function endOf(disk: Disk, path: string, from: number) {
   const file = await disk.open(path, {readOnly: true}).catch((thrown: NodeJS.ErrnoException) => {
     if (thrown.code === 'ENOENT') return null
     throw thrown

@@ -73,18 +73,12 @@ function fastDigest(password: string, stored: string): Buffer {
   return createHmac('sha256', stored).update(password).digest()
 }
 
-interface ParsedHash {
-  readonly cost: Cost
-  readonly salt: Buffer
-  readonly hash: Buffer
-}
-
 export function isHashed(stored: string): boolean {
   return parseHash(stored) !== null
 }
 
 /** Null if the text is not such a hash, which means that it is a plain password. */
-function parseHash(stored: string): ParsedHash | null {
+function parseHash(stored: string) {
   const match = /^scrypt\$(\d+)\$(\d+)\$(\d+)\$([A-Za-z0-9+/]+=*)\$([A-Za-z0-9+/]+=*)$/.exec(stored)
   if (match === null) return null
   const [, N = '', r = '', p = '', salt = '', hash = ''] = match

@@ -38,11 +38,6 @@ export interface ChangeList {
   readonly changes: readonly ReplicaChange[]
 }
 
-export interface MovedLeader {
-  readonly partition_id: PartitionId
-  readonly leader: NodeId
-}
-
 export class ReplicaChanges {
   constructor(
     private readonly dependencies: Dependencies,
@@ -122,7 +117,7 @@ export class ReplicaChanges {
   }
 
   /** Transfers leadership of the partitions to the node or, if that is null, to the voter with the longest log. */
-  async transferLeaders(ids: readonly PartitionId[], to: NodeId | null, call: Call): Promise<readonly MovedLeader[]> {
+  async transferLeaders(ids: readonly PartitionId[], to: NodeId | null, call: Call) {
     return requireValues(
       await onEach(ids, async (id) => ({partition_id: id, leader: await this.#transfer(id, to, call)})),
     )

@@ -20,17 +20,12 @@ export interface QuarantineList {
   readonly errors?: readonly string[]
 }
 
-export interface ServerList {
-  readonly count: number
-  readonly servers: readonly ServerReport[]
-}
-
 /** Lists what the partition servers report about themselves, and the partitions and routers of the metadata. */
 export class Servers {
   constructor(private readonly dependencies: Dependencies) {}
 
   /** Lists all live servers, or those of `ids`. */
-  async list(ids: readonly number[], call: Call): Promise<ServerList> {
+  async list(ids: readonly number[], call: Call) {
     const live = await liveServers(this.dependencies, call)
     const wanted = ids.length === 0 ? live : live.filter(({name}) => ids.includes(name))
     const outcomes = await this.#ask(wanted, 'partitionInfo', {partitionIds: [], detail: false}, call)

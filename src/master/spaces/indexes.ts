@@ -33,13 +33,6 @@ import {requireServersFor, serversOf} from '../servers/server-abilities.js'
 import type {MasterSession} from '../session.js'
 import {RepeatedRounds} from '../tasks/repeated-rounds.js'
 
-export interface IndexList {
-  readonly db_name: string
-  readonly space_name: string
-  readonly indexes: readonly IndexSpec[]
-  readonly build_state?: readonly PartitionBuildState[]
-}
-
 export interface PartitionBuildState {
   readonly pid: PartitionId
   readonly replicas: readonly ReplicaBuildState[]
@@ -100,7 +93,7 @@ export class Indexes {
     })
   }
 
-  async list(dbName: string, spaceName: string, detail: boolean, call: Call): Promise<IndexList> {
+  async list(dbName: string, spaceName: string, detail: boolean, call: Call) {
     const {value: space} = await findSpace(this.dependencies, dbName, spaceName, call)
     const listed = {db_name: dbName, space_name: spaceName, indexes: space.indexes ?? []}
     return detail ? {...listed, build_state: await this.#buildState(space, call)} : listed
