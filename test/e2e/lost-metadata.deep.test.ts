@@ -1,12 +1,17 @@
 /** The metadata is lost without a backup or a copy, and the spaces come back from their servers. */
 import {cp, mkdtemp, rm} from 'node:fs/promises'
 import {dirname, join} from 'node:path'
-import {afterAll, beforeAll, expect, it} from 'vitest'
+import {afterAll, assert, beforeAll, expect, it} from 'vitest'
 import type {Space} from '../../src/entity/space.js'
 import {TestCluster} from '../harness/cluster.js'
 import {runCli} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {missingIn} from '../harness/writer.js'
+
+interface Report {
+  readonly status: string
+  readonly partitions: readonly {readonly raft_status?: {readonly Replicas: object}}[]
+}
 
 let cluster: TestCluster
 beforeAll(async () => {
@@ -137,42 +142,49 @@ it('a record from a replica that had missed a new field is repaired when the oth
     .toMatchObject({documents: [{price: 3}]})
 })
 
-it.each([
-  ['learning', 'membership.propose.after'],
-  ['moved', 'apply.space.before'],
-])('a space returns with the replica that it was adding, and can be moved again: %s', async (name, failpoint) => {
-  const {db_id, id, partitions} = await filled(name, {partition_num: 1, replica_num: 1})
-  const first = Number(partitions[0]?.replicas?.[0])
-  const [second, third] = [(first % 3) + 1, ((first + 1) % 3) + 1]
-  const move = (from: number, to: number, wait = true) =>
-    cluster.ask('POST', '/partitions/move_replica?timeout=30000', {partition_ids: [partitions[0]?.id], from, to, wait})
-  await move(first, third)
-  await move(third, second)
-  const restart = async (environment: Record<string, string>) => {
-    for (const {process} of cluster.servers) {
-      await process.end()
-      process.environment = environment
-      process.start()
-    }
-    await Promise.all(cluster.servers.map(({process}) => process.whenReady()))
-  }
-  await restart({VEARCHCTL_FAILPOINTS: `${failpoint}=crash`})
-  await serves(name)
-  await move(second, third, false)
-  await until('a server has crashed', async () => cluster.servers.some(({process}) => !process.isRunning))
-  await withoutMaster(async (data) => {
-    await Promise.all([...cluster.servers, ...cluster.routers].map(({process}) => process.end('SIGKILL')))
-    await rm(data, {recursive: true})
-  })
-  cluster.routers[0]?.process.start()
-  await restart({})
+it.each(['learner', 'leader'])(
+  'a space returns if it was lost during a move whose new replica was the %s',
+  async (name) => {
+    const {db_id, id, partitions} = await filled(name, {partition_num: 1, replica_num: 1})
+    const first = Number(partitions[0]?.replicas?.[0])
+    const [second, third] = [(first % 3) + 1, ((first + 1) % 3) + 1]
+    const move = (from: number, to: number, wait = true) =>
+      cluster.ask('POST', '/partitions/move_replica?timeout=30000', {
+        partition_ids: [partitions[0]?.id],
+        from,
+        to,
+        wait,
+      })
+    const report = () => cluster.ask<Report>('GET', `/dbs/web/spaces/${name}?detail=true`)
+    const members = async () => Object.keys((await report()).partitions[0]?.raft_status?.Replicas ?? {}).map(Number)
+    await move(first, third)
+    await move(third, second)
 
-  await change('meta', 'recover', `space/${db_id}/${id}`, '--as', `web/${name}`)
-  await expect.poll(() => missingIn(cluster, at(name), ids), {timeout: 30_000}).toEqual([])
-  const colour = async () => (await cluster.ask<{status: string}>('GET', `/dbs/web/spaces/${name}`)).status
-  await expect.poll(colour, {timeout: 30_000}).toBe('green')
-  const running = () => cluster.ask('GET', '/schedule/replica_changes?running=true')
-  await expect.poll(running, {timeout: 30_000}).toMatchObject({count: 0})
-  // This replica has joined by change 3, and the ids of changes have begun again.
-  await move(third, first)
-})
+    // The old leader proposes the learner, and the new one the removal of the old replica. The master waits for the answer.
+    const proposer = name === 'learner' ? second : third
+    const server = cluster.servers.find(({process}) => process.output.includes(`node ${proposer} of cluster`))?.process
+    assert(server !== undefined)
+    await server.end()
+    server.environment = {VEARCHCTL_FAILPOINTS: 'membership.propose.after=delay:60000'}
+    server.start()
+    server.environment = {}
+    await server.whenReady()
+    await serves(name)
+    await move(second, third, false)
+    await expect.poll(members, {timeout: 30_000}).toEqual([...new Set([proposer, third])].sort())
+    await write(name, ['last'])
+    const others = [...cluster.servers, ...cluster.routers].map(({process}) => process)
+    await Promise.all(others.map((process) => process.end('SIGKILL')))
+    await withoutMaster((data) => rm(data, {recursive: true}))
+    for (const process of others) process.start()
+    await Promise.all(others.map((process) => process.whenReady()))
+
+    await change('meta', 'recover', `space/${db_id}/${id}`, '--as', `web/${name}`)
+    const running = () => cluster.ask('GET', '/schedule/replica_changes?running=true')
+    await expect.poll(running, {timeout: 30_000}).toMatchObject({count: 0})
+    expect([await members(), (await report()).status]).toEqual([[proposer], 'green'])
+    expect(await missingIn(cluster, at(name), [...ids, 'last'])).toEqual([])
+    // The ids of changes have begun again, and the replica on the third server has joined by a higher one.
+    await move(proposer, first)
+  },
+)

@@ -22,7 +22,8 @@ import type {PreparedAction} from '../nodes/prepared-action.js'
 import {applyChange, type ChangedKey, ownKey, schemaObjections} from './record-change.js'
 
 const neverDeleted = {aliases: [], time_stamp: 0, kept_until: 0}
-const resumed = {id: 1, reason: 'change_member', state: 'running', step: 'begin', waits_for: ''} as const
+/** The masters remove a new member that is still a learner. One that votes stays, and they record the members that raft has. */
+const interrupted = {id: 1, reason: 'change_member', state: 'cancelling', step: 'begin', waits_for: ''} as const
 const pollMs = 200
 const servingWithinMs = 30_000
 
@@ -79,8 +80,8 @@ function recordsOf(snapshot: ClusterSnapshot, found: StoredSpace, {db: db_name, 
   const space = {...inDb(found.space, db.id), name, enabled: true, version: found.space.version + 1}
   const {id: space_id, uuid: space_uuid = '', db_id} = space
   const began = Math.floor(takenAtMs / 1_000)
-  // A new member may be the only one that has the newest writes. Its change goes on, and records the members that raft has.
-  const changes = found.joining.map((member) => ({...resumed, ...member, space_id, db_id, since: began, began}))
+  // A new member must be opened too, because it may be the only one that has the newest writes.
+  const changes = found.joining.map((member) => ({...interrupted, ...member, space_id, db_id, since: began, began}))
   const pending = replicasOf(everyPartition(space), changes)
   const taken = pending.find(({partition: id}) => partitions.get(id)?.listing || partitions.get(id)?.isRemoved)
   if (taken !== undefined) throw refused(sentence`partition ${taken.partition} is deleted or belongs to another space`)
