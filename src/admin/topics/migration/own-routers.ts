@@ -7,12 +7,11 @@ import type {Session} from '../../session/session.js'
 import {each, within} from '../../snapshot/asking.js'
 import {routerCalls, routerUrls} from '../documents/router-calls.js'
 import {cachePath} from '../entities/master-request.js'
-import {type SpaceName, spaceRows} from '../entities/space-row.js'
+import type {SpaceName} from '../entities/space-row.js'
 
 /** Throws GUARD_FAILED if a router has one of the spaces, and the metadata has another or none. A router that does not answer passes. */
 export async function requireOwnRouters(session: Session, metadata: Metadata, spaces: readonly SpaceName[]) {
   if (session.target.routers === null) return
-  const records = new Map(spaceRows(metadata).map(({db, name, record}) => [`${db}/${name}`, record]))
   await each(await routerUrls(session), async (router) => {
     const calls = await routerCalls(session, [router])
     const foreign = async (until: AbortSignal) => {
@@ -20,7 +19,8 @@ export async function requireOwnRouters(session: Session, metadata: Metadata, sp
         const reply = await calls
           .call('GET', cachePath(db, space), undefined, until)
           .catch(() => until.throwIfAborted())
-        const record = records.get(`${db}/${space}`)
+        // The name may be an alias there, so the record is looked up by its id.
+        const record = metadata.spaces.get(Object(reply?.data).id)?.value
         if (reply?.data && !(record && isSameSpace(record, Object(reply.data)))) return `${db}/${space}`
       }
       return null
