@@ -18,6 +18,8 @@ export const undeleteChinese = {
   'space {} already exists': '空间 {0} 已存在',
   'choose another name with --as': '请用 --as 另取名称',
   'partition {} is deleted or belongs to another space': '分区 {0} 已被删除，或属于另一个空间',
+  'nodes {} place the replicas differently; stop the servers that were down during a partitions restore':
+    '节点 {0} 记录的副本位置不同；请停止在 partitions restore 期间停机的服务器',
   'not all replicas of partitions {} were found; a server that is down may have a newer record':
     '未找到分区 {0} 的全部副本；已停机的服务器可能有更新的记录',
   'partitions {} do not serve yet; see vearchctl doctor': '分区 {0} 尚未提供服务；见 vearchctl doctor',

@@ -169,8 +169,8 @@ export type KnownSpaces = readonly (readonly [SpaceId, number])[]
 export interface HeldSpace {
   readonly space: Space
   readonly partitionIds: readonly PartitionId[]
-  /** The version of the record that each of those has stored. Servers of earlier versions leave it out. */
-  readonly versions?: readonly number[]
+  /** For each of those, the nodes on which its own record places it. Servers of earlier versions leave it out. */
+  readonly placements?: readonly (readonly NodeId[])[]
 }
 
 /** What a server tells of all its replicas. Vearch and earlier versions leave out what is optional. */

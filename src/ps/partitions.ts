@@ -139,9 +139,10 @@ export class Partitions {
     for (const {id, space} of [...this.#orphans, ...this.opened().filter(({stopped}) => !stopped)]) {
       if (space === null || fieldsVersionOf(space) <= (known.get(space.id) ?? -1)) continue
       const key = `${space.id} ${space.uuid}`
-      const {space: seen = space, partitionIds = [], versions = []} = held.get(key) ?? {}
+      const {space: seen = space, partitionIds = [], placements = []} = held.get(key) ?? {}
+      const {replicas = []} = space.partitions.find((one) => one.id === id) ?? {}
       const newest = seen.version > space.version ? seen : space
-      held.set(key, {space: newest, partitionIds: [...partitionIds, id], versions: [...versions, space.version]})
+      held.set(key, {space: newest, partitionIds: [...partitionIds, id], placements: [...placements, replicas]})
     }
     return [...held.values()]
   }

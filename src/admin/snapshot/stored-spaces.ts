@@ -1,7 +1,7 @@
 /** The spaces that the metadata lacks, or has with older fields, as their servers have stored them. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {groupBy} from '../../entity/maps.js'
-import type {Partition} from '../../entity/partition.js'
+import {type Partition, sameNodes} from '../../entity/partition.js'
 import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import type {PendingPartition} from '../../entity/removal.js'
 import type {HeldSpace} from '../../entity/report.js'
@@ -15,9 +15,13 @@ export interface StoredSpace {
   readonly lacking: readonly PartitionId[]
   /** The partitions that it has replaced or dropped, and servers still have. A removal puts them into quarantine. */
   readonly former: readonly PendingPartition[]
-  /** The replicas that were being added, and that the record does not list yet. */
-  readonly joining: readonly {readonly partition_id: PartitionId; readonly add: NodeId}[]
+  /** For each partition, the replicas that the record does not list yet. There are several if an earlier move was cancelled. */
+  readonly joining: ReadonlyMap<PartitionId, readonly NodeId[]>
+  /** The servers whose record has the same version, and other placements. */
+  readonly dissenting: readonly NodeId[]
 }
+
+const placementOf = ({partitions}: Space) => partitions.map(({replicas}) => replicas).join(' ')
 
 export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpace[] {
   const reports = [...nodes].flatMap(([node, answer]) =>
@@ -36,17 +40,21 @@ export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpa
     const listed = new Set(everyPartition(space).map(({id}) => id))
     const unlisted = new Set(own.flatMap(({partitionIds}) => partitionIds).filter((id) => !listed.has(id)))
     const former = [...unlisted].map((partition) => ({partition, nodes: holders(partition), unused: true as const}))
-    const joining = partitions.flatMap((partition) => newMember(partition, own))
-    return {space: {...space, partitions}, lacking: lacking.map(({id}) => id), former, joining}
+    const joining = new Map(partitions.map((partition) => [partition.id, newMembers(partition, own)]))
+    const differs = (other: Space) => other.version === space.version && placementOf(other) !== placementOf(space)
+    const dissenting = own.flatMap((copy) => (differs(copy.space) ? copy.node : []))
+    return {space: {...space, partitions}, lacking: lacking.map(({id}) => id), former, joining, dissenting}
   })
 }
 
-/** An unlisted replica with a record as new as those of the listed ones. A former member has an older one, and must stay closed. */
-function newMember({id, replicas = []}: Partition, copies: readonly (HeldSpace & {readonly node: NodeId})[]) {
-  const versionOn = ({partitionIds, versions}: HeldSpace) => versions?.[partitionIds.indexOf(id)] ?? 0
-  const listed = Math.max(0, ...copies.filter(({node}) => replicas.includes(node)).map(versionOn))
-  const found = copies.find((copy) => listed > 0 && !replicas.includes(copy.node) && versionOn(copy) >= listed)
-  return found === undefined ? [] : {partition_id: id, add: found.node}
+/**
+ * The nodes that were being added: they have stored the same placement, and are not in it. Any other unlisted replica must stay closed,
+ * because it may be of a group that `partitions restore` has abandoned.
+ */
+function newMembers({id, replicas = []}: Partition, copies: readonly (HeldSpace & {readonly node: NodeId})[]) {
+  return copies
+    .filter(({partitionIds, placements}) => sameNodes(placements?.[partitionIds.indexOf(id)] ?? [], replicas))
+    .flatMap(({node}) => (replicas.includes(node) ? [] : node))
 }
 
 /** The records in the metadata that have older fields than `space`, which a server has stored. */

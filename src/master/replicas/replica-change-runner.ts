@@ -153,26 +153,22 @@ export class ReplicaChangeRunner {
       }
       case 'record':
         return this.#record(change, next.replicas, call)
-      case 'retire': {
-        const reason = `replica change ${change.id} (${change.reason}) removed the partition from node ${next.node}`
-        const retire = (id: number) =>
-          callServer(
-            dependencies,
-            next.node,
-            'retireReplica',
-            {partitionId, owner, change: id, reason},
-            call,
-            joinTimeoutMs,
-          )
-        await retire(change.id).catch(async (thrown: unknown) => {
-          // If no later change is recorded, the replica has its higher id from metadata that was lost.
-          const {joinedBy} = toCodedError(thrown).facts
-          const stored = await dependencies.repository.replicaChange(partitionId, call)
-          if (typeof joinedBy !== 'number' || stored?.value.id !== change.id) throw thrown
-          await retire(joinedBy)
-        })
-      }
+      case 'retire':
+        return this.#retire(next.node, change, space, call)
     }
+  }
+
+  async #retire(node: NodeId, change: ReplicaChange, space: Space, call: Call): Promise<void> {
+    const {dependencies} = this.parts
+    const reason = `replica change ${change.id} (${change.reason}) removed the partition from node ${node}`
+    const request = {partitionId: change.partition_id, owner: identityOf(space), change: change.id, reason}
+    await callServer(dependencies, node, 'retireReplica', request, call, joinTimeoutMs).catch(async (thrown) => {
+      // If no later change is recorded, the replica has its higher id from metadata that was lost.
+      const {joinedBy} = toCodedError(thrown).facts
+      const stored = await dependencies.repository.replicaChange(change.partition_id, call)
+      if (typeof joinedBy !== 'number' || stored?.value.id !== change.id) throw thrown
+      await callServer(dependencies, node, 'retireReplica', {...request, change: joinedBy}, call, joinTimeoutMs)
+    })
   }
 
   /** If the new member refuses the partition permanently, the change fails. Once it is a learner, only the group can remove it. */

@@ -52,6 +52,10 @@ export async function spaceFromServers(
     const reason = sentence`not all replicas of partitions ${found.lacking.join(', ')} were found; a server that is down may have a newer record`
     objections.push({guard: 'down', reason})
   }
+  if (found.dissenting.length > 0) {
+    const reason = sentence`nodes ${found.dissenting.join(', ')} place the replicas differently; stop the servers that were down during a partitions restore`
+    objections.push({guard: 'down', reason})
+  }
   const step = `recover ${as} from its servers, with partitions ${space.partitions.map(({id}) => id).join(', ')}`
   return {
     plan: proposal('meta recover', [{step, subject: key}], {objections}),
@@ -76,12 +80,18 @@ function recordsOf(snapshot: ClusterSnapshot, found: StoredSpace, {db: db_name, 
     throw new CodedError('DB_NOT_EXIST', db_name, {hint: shellCommand`vearchctl db create ${db_name}`})
   if ([...spaces.values()].some(({value}) => value.db_id === db.id && value.name === name))
     throw refused(sentence`space ${`${db_name}/${name}`} already exists`, sentence`choose another name with --as`)
+  // A change opens one new member, and the record any others. Each may be the only one that has the newest writes.
+  const listed = found.space.partitions.map((one) => ({
+    ...one,
+    replicas: [...(one.replicas ?? []), ...(found.joining.get(one.id) ?? []).slice(1)],
+  }))
+  const stored = inDb({...found.space, partitions: listed}, db.id)
   // Until its first change, servers keep the record from before the space was enabled.
-  const space = {...inDb(found.space, db.id), name, enabled: true, version: found.space.version + 1}
+  const space = {...stored, name, enabled: true, version: stored.version + 1}
   const {id: space_id, uuid: space_uuid = '', db_id} = space
   const began = Math.floor(takenAtMs / 1_000)
-  // A new member must be opened too, because it may be the only one that has the newest writes.
-  const changes = found.joining.map((member) => ({...interrupted, ...member, space_id, db_id, since: began, began}))
+  const change = {...interrupted, space_id, db_id, since: began, began}
+  const changes = [...found.joining].flatMap(([partition_id, [add]]) => (add ? {...change, partition_id, add} : []))
   const pending = replicasOf(everyPartition(space), changes)
   const taken = pending.find(({partition: id}) => partitions.get(id)?.listing || partitions.get(id)?.isRemoved)
   if (taken !== undefined) throw refused(sentence`partition ${taken.partition} is deleted or belongs to another space`)

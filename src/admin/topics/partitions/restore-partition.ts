@@ -253,5 +253,6 @@ function cancellationOf(before: KeyValue | null): {key: string; before: KeyValue
 function placedOn({value}: KeyValue, id: PartitionId, node: NodeId): Space | null {
   const space = decodeRecord<Space>(value)
   if (!space.partitions.some((partition) => partition.id === id)) return null
-  return withPlacement(space, id, [node])
+  // If the metadata is lost, the version tells this record from those of the abandoned replicas.
+  return {...withPlacement(space, id, [node]), version: space.version + 1}
 }
