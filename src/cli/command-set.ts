@@ -62,32 +62,24 @@ export class CommandSet implements KnownCommands {
     return ((await readJson(this.root, 'package.json')) as Package).version
   }
 
-  documented(): Promise<Documented> {
-    return documentedAt(this.root)
+  async documented(): Promise<Documented> {
+    const [manifest, {name, version, description, oclif}] = (await Promise.all([
+      readJson(this.root, 'dist/manifest.json'),
+      readJson(this.root, 'package.json'),
+    ])) as [Manifest, Package]
+    const {platform, arch, version: node} = process
+    return {
+      about: description,
+      version: `${name}/${version} ${platform}-${arch} node-${node}`,
+      topics: new Map(Object.entries(oclif.topics).map(([topic, {description: meaning}]) => [topic, meaning])),
+      manifest,
+    }
   }
 
-  completable(): Promise<Omit<Completable, 'values'>> {
-    return completableAt(this.root)
-  }
-}
-
-/** Reads what completion needs, without loading any command. */
-export async function completableAt(root: string): Promise<Omit<Completable, 'values'>> {
-  const {manifest, topics} = await documentedAt(root)
-  return {commands: Object.values(manifest.commands).map((command) => wholeCommand(command, manifest)), topics}
-}
-
-async function documentedAt(root: string): Promise<Documented> {
-  const [manifest, {name, version, description, oclif}] = (await Promise.all([
-    readJson(root, 'dist/manifest.json'),
-    readJson(root, 'package.json'),
-  ])) as [Manifest, Package]
-  const {platform, arch, version: node} = process
-  return {
-    about: description,
-    version: `${name}/${version} ${platform}-${arch} node-${node}`,
-    topics: new Map(Object.entries(oclif.topics).map(([topic, {description: meaning}]) => [topic, meaning])),
-    manifest,
+  /** Reads what completion needs, without loading any command. */
+  async completable(): Promise<Omit<Completable, 'values'>> {
+    const {manifest, topics} = await this.documented()
+    return {commands: Object.values(manifest.commands).map((command) => wholeCommand(command, manifest)), topics}
   }
 }
 

@@ -4,13 +4,13 @@
  * the line would use, within a second. If that fails, there are no candidates; an error would disturb the line that is being
  * typed.
  */
-import {completableAt} from '../command-set.js'
+import {CommandSet} from '../command-set.js'
 import {write} from '../output/output.js'
 import {completeWords, type ValuesOf} from './completer.js'
 import type {ValueKind} from './value-kinds.js'
 
 export async function printCandidates(argv: readonly string[], root: string): Promise<void> {
-  const completable = await completableAt(root)
+  const completable = await (await CommandSet.read(root)).completable()
   const words = argv.slice(0, -1)
   const typed = argv.at(-1) ?? ''
   const complete = (values: ValuesOf) => completeWords(words, typed, {...completable, values})
