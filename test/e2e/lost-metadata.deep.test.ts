@@ -60,6 +60,18 @@ async function withoutMaster(work: (data: string) => Promise<unknown>) {
   cluster.masters[0]?.process.start()
   await cluster.masters[0]?.process.whenReady()
 }
+async function crashAndLoseMetadata() {
+  const others = [...cluster.servers, ...cluster.routers].map(({process}) => process)
+  await Promise.all(others.map((process) => process.end('SIGKILL')))
+  await withoutMaster((data) => rm(data, {recursive: true}))
+  for (const process of others) process.start()
+  await Promise.all(others.map((process) => process.whenReady()))
+}
+function processOf(node: number) {
+  const server = cluster.servers.find(({process}) => process.output.includes(`node ${node} of cluster`))
+  assert(server !== undefined)
+  return server.process
+}
 const isWell = () =>
   expect.poll(async () => (await run('health', '--explain')).text, {timeout: 30_000, interval: 500}).toMatch(/^OK$/m)
 
@@ -162,8 +174,7 @@ it.each(['learner', 'leader'])(
 
     // The old leader proposes the learner, and the new one the removal of the old replica. The master waits for the answer.
     const proposer = name === 'learner' ? second : third
-    const server = cluster.servers.find(({process}) => process.output.includes(`node ${proposer} of cluster`))?.process
-    assert(server !== undefined)
+    const server = processOf(proposer)
     await server.end()
     server.environment = {VEARCHCTL_FAILPOINTS: 'membership.propose.after=delay:60000'}
     server.start()
@@ -173,11 +184,7 @@ it.each(['learner', 'leader'])(
     await move(second, third, false)
     await expect.poll(members, {timeout: 30_000}).toEqual([...new Set([proposer, third])].sort())
     await write(name, ['last'])
-    const others = [...cluster.servers, ...cluster.routers].map(({process}) => process)
-    await Promise.all(others.map((process) => process.end('SIGKILL')))
-    await withoutMaster((data) => rm(data, {recursive: true}))
-    for (const process of others) process.start()
-    await Promise.all(others.map((process) => process.whenReady()))
+    await crashAndLoseMetadata()
 
     await change('meta', 'recover', `space/${db_id}/${id}`, '--as', `web/${name}`)
     const running = () => cluster.ask('GET', '/schedule/replica_changes?running=true')
@@ -188,3 +195,21 @@ it.each(['learner', 'leader'])(
     await move(proposer, first)
   },
 )
+
+it('a replica that a restore has abandoned stays closed', async () => {
+  const {db_id, id, partitions} = await filled('restored', {partition_num: 1, replica_num: 1})
+  const lost = Number(partitions[0]?.replicas?.[0])
+  const target = (lost % 3) + 1
+  await change('space', 'fields', 'add', 'web/restored', 'price', 'integer')
+  await processOf(lost).end()
+  await change('partitions', 'restore', `${partitions[0]?.id}`, '--empty', '--node', `${target}`, '--force=down')
+  await until('it takes writes', async () => JSON.stringify(await write('restored', ['new'])).includes('"total":1'))
+  await crashAndLoseMetadata()
+  await change('meta', 'recover', `space/${db_id}/${id}`, '--as', 'web/restored')
+  expect(await missingIn(cluster, at('restored'), ['new'])).toEqual([])
+  expect(await cluster.ask('GET', '/schedule/replica_changes')).toMatchObject({count: 0})
+  expect(await cluster.ask('GET', '/dbs/web/spaces/restored')).toMatchObject({
+    doc_num: 1,
+    partitions: [{node_id: target}],
+  })
+})
