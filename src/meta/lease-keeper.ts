@@ -118,10 +118,10 @@ export class LeaseKeeper {
         this.#become('registered')
         return
       } catch (thrown) {
-        if (signal.aborted || !isRetried(thrown)) throw thrown
-        const {errorName, message, said} = toCodedError(thrown)
-        // The lease has expired in the meantime.
-        if (errorName === 'META_REFUSED') lease = null
+        const {message, said} = toCodedError(thrown)
+        const hasExpired = message.includes('requested lease not found')
+        if (signal.aborted || !(hasExpired || isRetried(thrown))) throw thrown
+        if (hasExpired) lease = null
         const fields = {key, reason: message, ...(said.hint === undefined ? {} : {hint: said.hint})}
         log[backoffMs === backoffFirstMs ? 'warn' : 'debug']('meta.lease.not_registered', fields)
       }

@@ -1,4 +1,4 @@
-import {afterAll, afterEach, beforeAll, beforeEach, expect} from 'vitest'
+import {afterAll, afterEach, beforeAll, beforeEach, expect, vi} from 'vitest'
 import type {LogFields} from '../../src/env/log.js'
 import type {EtcdStore} from '../../src/meta/etcd-store.js'
 import {LeaseKeeper, type LeaseKeeperOptions, type LeaseState} from '../../src/meta/lease-keeper.js'
@@ -65,6 +65,16 @@ describe('a lease keeper', () => {
     await until('two and a half times to live have passed', () => performance.now() > enough)
     expect(await store.get(key)).toMatchObject({lease, version: 1})
     expect(states).toEqual(['registered'])
+  })
+
+  test('starts although its first lease has ended before the key is written', async () => {
+    vi.spyOn(through, 'grantLease').mockImplementationOnce(async (ttlSeconds) => {
+      const lease = await store.grantLease(ttlSeconds)
+      await store.revokeLease(lease.id)
+      return lease
+    })
+    await keep().keeper.start()
+    expect(await value()).toBe('here')
   })
 
   test('deletes the key at once when it stops', async () => {
