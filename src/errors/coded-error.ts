@@ -105,7 +105,7 @@ export function isError(thrown: unknown, ...names: readonly ErrorName[]): thrown
 /** For `catch`: gives `value` in place of the error of this name, and throws all others. */
 export function tolerating<const T>(errorName: ErrorName, value: T): (thrown: unknown) => T {
   return (thrown) => {
-    if (thrown instanceof CodedError && thrown.errorName === errorName) return value
+    if (isError(thrown, errorName)) return value
     throw thrown
   }
 }

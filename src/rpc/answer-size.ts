@@ -5,7 +5,7 @@
 import {Buffer} from 'node:buffer'
 import type {Document, FieldValue} from '../entity/document.js'
 import {limits} from '../entity/limits.js'
-import {CodedError, paramError} from '../errors/coded-error.js'
+import {type CodedError, isError, paramError} from '../errors/coded-error.js'
 
 /** `-0.012345678` with its comma. */
 export const vectorNumberBytes = 13
@@ -65,5 +65,5 @@ export function answerTooLarge(bytesMax: number): CodedError {
 }
 
 export function isAnswerTooLarge(thrown: unknown): boolean {
-  return thrown instanceof CodedError && thrown.errorName === 'PARAM_ERROR' && thrown.detail.startsWith(tooLarge)
+  return isError(thrown, 'PARAM_ERROR') && thrown.detail.startsWith(tooLarge)
 }

@@ -6,7 +6,7 @@ import {readdir, readFile, stat} from 'node:fs/promises'
 import {dirname, join, resolve} from 'node:path'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {shellCommand} from '../../entity/shell-word.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, isError} from '../../errors/coded-error.js'
 
 const root = 0
 
@@ -30,7 +30,7 @@ export async function assertOwnData(directories: readonly string[]): Promise<voi
  * If the file could not be created, the error names its directory.
  */
 export async function foreignFile(thrown: unknown): Promise<CodedError | null> {
-  const denial = thrown instanceof CodedError && thrown.errorName === 'DATA_DIR_UNWRITABLE' ? thrown.cause : thrown
+  const denial = isError(thrown, 'DATA_DIR_UNWRITABLE') ? thrown.cause : thrown
   const {code = '', path: wanted} = (denial ?? {}) as NodeJS.ErrnoException
   if (!['EACCES', 'EPERM', 'EROFS'].includes(code) || wanted === undefined) return null
   let path = resolve(wanted)

@@ -7,7 +7,7 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import type {Server} from '../../entity/server.js'
 import {someAtOnce} from '../../env/tasks/some-at-once.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, isError, toCodedError} from '../../errors/coded-error.js'
 import type {PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 import {addressOf, type Call, type Dependencies, liveServer} from '../dependencies.js'
 
@@ -99,7 +99,7 @@ export async function callLeader<M extends PsMethod>(
     try {
       return await callServer(dependencies, node, method, request, call)
     } catch (thrown) {
-      const hinted = thrown instanceof CodedError && thrown.errorName === 'PARTITION_NOT_LEADER' && thrown.facts.leader
+      const hinted = isError(thrown, 'PARTITION_NOT_LEADER') && thrown.facts.leader
       if (typeof hinted !== 'number' || hop === leaderHopsMax) throw thrown
       node = hinted as NodeId
     }
