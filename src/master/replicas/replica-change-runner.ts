@@ -163,10 +163,11 @@ export class ReplicaChangeRunner {
     const reason = `replica change ${change.id} (${change.reason}) removed the partition from node ${node}`
     const request = {partitionId: change.partition_id, owner: identityOf(space), change: change.id, reason}
     await callServer(dependencies, node, 'retireReplica', request, call, joinTimeoutMs).catch(async (thrown) => {
-      // If no later change is recorded, the replica has its higher id from metadata that was lost.
       const {joinedBy} = toCodedError(thrown).facts
+      if (typeof joinedBy !== 'number') throw thrown
+      // The replica has joined by a change with a higher id. If this change is still the latest, that id is from lost metadata.
       const stored = await dependencies.repository.replicaChange(change.partition_id, call)
-      if (typeof joinedBy !== 'number' || stored?.value.id !== change.id) throw thrown
+      if (stored?.value.id !== change.id) throw thrown
       await callServer(dependencies, node, 'retireReplica', {...request, change: joinedBy}, call, joinTimeoutMs)
     })
   }
