@@ -169,7 +169,7 @@ export type KnownSpaces = readonly (readonly [SpaceId, number])[]
 export interface HeldSpace {
   readonly space: Space
   readonly partitionIds: readonly PartitionId[]
-  /** For each of those, the nodes on which its own record places it. Servers of earlier versions leave it out. */
+  /** For each of `partitionIds`, the replicas according to the record that this replica has stored. Servers of earlier versions leave it out. */
   readonly placements?: readonly (readonly NodeId[])[]
 }
 

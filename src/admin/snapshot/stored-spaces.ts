@@ -48,8 +48,8 @@ export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpa
 }
 
 /**
- * The nodes that were being added: they have stored the same placement, and are not in it. Any other unlisted replica must stay closed,
- * because it may be of a group that `partitions restore` has abandoned.
+ * The nodes that a move was adding: their own record lists the same replicas, and they are not among them. Any other unlisted
+ * replica must stay closed, because it may be of a group that `partitions restore` has abandoned.
  */
 function newMembers({id, replicas = []}: Partition, copies: readonly (HeldSpace & {readonly node: NodeId})[]) {
   return copies

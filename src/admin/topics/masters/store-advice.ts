@@ -55,7 +55,7 @@ export async function storeAdvice(
 ): Promise<Message | null> {
   // Masters report what etcd did to them as an internal error. All other errors come from an etcd that answers.
   if (!session.isLive || (exitCode !== exitCodes.unreachable && errorName !== 'INTERNAL_ERROR')) return null
-  // An error that names a context is not of this session's cluster.
+  // An error with `facts.context` comes from another cluster, such as the source of `migrate`.
   if (detail.includes(expiredCertificate) || 'context' in facts) return null
   const {connections, target} = session
   const endpoints = await connections.etcdEndpoints()

@@ -22,7 +22,7 @@ import type {PreparedAction} from '../nodes/prepared-action.js'
 import {applyChange, type ChangedKey, ownKey, schemaObjections} from './record-change.js'
 
 const neverDeleted = {aliases: [], time_stamp: 0, kept_until: 0}
-/** The masters remove a new member that is still a learner. One that votes stays, and they record the members that raft has. */
+/** A cancelled replica change: the masters remove a new member that is still a learner, keep a voter, and record raft's members. */
 const interrupted = {id: 1, reason: 'change_member', state: 'cancelling', step: 'begin', waits_for: ''} as const
 const pollMs = 200
 const servingWithinMs = 30_000
@@ -80,7 +80,8 @@ function recordsOf(snapshot: ClusterSnapshot, found: StoredSpace, {db: db_name, 
     throw new CodedError('DB_NOT_EXIST', db_name, {hint: shellCommand`vearchctl db create ${db_name}`})
   if ([...spaces.values()].some(({value}) => value.db_id === db.id && value.name === name))
     throw refused(sentence`space ${`${db_name}/${name}`} already exists`, sentence`choose another name with --as`)
-  // A change opens one new member, and the record any others. Each may be the only one that has the newest writes.
+  // Every new member must be opened, because it may be the only one with the newest writes. A replica change can add only one
+  // node, so any others are listed as replicas until that change records raft's members.
   const listed = found.space.partitions.map((one) => ({
     ...one,
     replicas: [...(one.replicas ?? []), ...(found.joining.get(one.id) ?? []).slice(1)],

@@ -82,7 +82,7 @@ export async function prepareClusterMigration(
   }
 }
 
-/** The usual hints name flags, which apply to the target. */
+/** Marks an error as the source's, and replaces its hint: flags such as `--user` and `--router` would apply to the target. */
 function ofSource({target: {context}}: Session, error: CodedError): CodedError {
   if (error.errorName !== 'AUTHENTICATION_FAILED' && error.exitCode !== exitCode.unreachable) return error
   const hint = sentence`the source's addresses and account come from its context alone: ${shellCommand`vearchctl context show ${context ?? ''}`}`
@@ -97,7 +97,7 @@ async function recordsOf(session: Session): Promise<Metadata> {
 async function copyStep(source: Session, space: MigratedSpace, {progress}: MigrationState): Promise<string> {
   const name = `${space.db}/${space.space}`
   const {calls, schema, gaps} = await source.onItsOwnTime(() => openSpace(source, space))
-  // The schema is the router's copy, so this fails with the reason why the master gave none.
+  // `openSpace` has fallen back to the router's cache. The master is asked again for its error, such as a missing privilege.
   if (schema.reported === undefined) await source.onItsOwnTime(() => calls.get(spacePath(space.db, space.space)))
   const {documents} = schema
   if (documents === null || gaps.length > 0)

@@ -1,4 +1,4 @@
-/** The routers of a context are named apart from its metadata, so they may be those of another cluster with spaces of the same names. */
+/** `--router` or a context can name a router of another cluster, which may have spaces of the same names. */
 import {sentence} from '../../../entity/sentence.js'
 import {isSameSpace} from '../../../entity/space.js'
 import {refused, tolerating} from '../../../errors/coded-error.js'
