@@ -1,6 +1,6 @@
 /** A schedule to S3, on a server that truncates its log as early as it may. */
 import {afterAll, beforeAll, expect, test} from 'vitest'
-import {readLogIndex, shippedUntil} from '../../src/backup/log/log-index.js'
+import {readLogIndex, shippedUntil, writeLogIndex} from '../../src/backup/log/log-index.js'
 import {openObjectStore} from '../../src/backup/object-store.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemEnv} from '../../src/env/system-env.js'
@@ -28,8 +28,10 @@ afterAll(async () => {
   await s3?.stop()
 })
 
-const runs = () =>
-  readLogIndex(openObjectStore(s3.storage, systemEnv(silentLog)), {cluster: 'test', db: 'db', space: 'items'})
+const store = () => openObjectStore(s3.storage, systemEnv(silentLog))
+const source = {cluster: 'test', db: 'db', space: 'items'}
+const runs = () => readLogIndex(store(), source)
+const isChunk = (request: string) => /^PUT .*\d-\d+-\d/.test(request)
 const backups = () => [...s3.objects.keys()].filter((key) => key.endsWith('/backup.json')).length
 
 async function schedule(): Promise<void> {
@@ -73,11 +75,25 @@ test('keys are refused, because the schedule would store them', async () => {
 test('entries stay in the log while the storage refuses them', async () => {
   await schedule()
   await until('there is a backup', async () => backups() === 1)
-  s3.instead = (request) => (/^PUT .*\d-\d+-\d/.test(request) ? {status: 403} : undefined)
+  s3.instead = (request) => (isChunk(request) ? {status: 403} : undefined)
   await writeAndCheckpoint()
   s3.instead = () => undefined
   await expectAllRestored('held')
   expect(await runs()).toHaveLength(1)
+})
+
+test('a shipment keeps what another master has written to the index meanwhile', async () => {
+  const holes = [[1, 2] as const]
+  s3.before = async (request) => {
+    if (!isChunk(request)) return
+    s3.behave()
+    const changed = (await runs()).map((run) => ({...run, holes}))
+    await writeLogIndex(store(), source, changed)
+  }
+  await cluster.ask('DELETE', '/dbs/db/spaces/held')
+  await upsertItems(cluster, written, ++written)
+  await expectAllRestored('held')
+  expect(await runs()).toMatchObject([{holes}])
 })
 
 test('entries that were truncated end the log, and a new backup is made', async () => {

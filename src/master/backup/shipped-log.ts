@@ -12,6 +12,7 @@ import {
 } from '../../backup/log/log-index.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import type {BackupStorage, SpaceBackup} from '../../entity/backup.js'
+import {stringifyJson} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, type Space} from '../../entity/space.js'
 import {Turns} from '../../env/tasks/turns.js'
@@ -39,14 +40,13 @@ export class ShippedLog {
       const last = runs.at(-1)
       if (last !== undefined && last.ended === undefined) {
         const {run, failure} = await this.#continue(last, space, call)
-        runs = runs.with(-1, run)
-        await writeLogIndex(this.store, this.source, runs)
+        runs = await this.#replace(runs, runs.with(-1, run))
         if (failure !== null) throw failure
         if (run.ended === undefined) return run
       }
       const id = Math.max(this.dependencies.clock.wallMs(), (last?.id ?? 0) + 1)
       const run = await this.#begin(Math.floor(id), await this.#current(space, call), call)
-      await writeLogIndex(this.store, this.source, [...runs, run])
+      await this.#replace(runs, [...runs, run])
       return run
     })
   }
@@ -60,8 +60,7 @@ export class ShippedLog {
       const kept = runs
         .filter((run) => isNeeded(run) || !isRunOf(backup.space, run))
         .map((run) => (run === own ? beginningAt(backup, run) : run))
-      if (runs.length > 0) await writeLogIndex(this.store, this.source, kept)
-      return kept
+      return runs.length > 0 ? this.#replace(runs, kept) : kept
     })
     const prefix = logOf(this.source)
     for (const key of await this.store.keys(prefix, signal)) {
@@ -72,6 +71,17 @@ export class ShippedLog {
       const isBefore = (logChunkNamed(name)?.last ?? Infinity) <= (run?.tracks[partition]?.after ?? -1)
       if (isDropped || isBefore) await this.store.remove(key, signal)
     }
+  }
+
+  /**
+   * A master that was frozen since it read the index must not undo the work of its successor. Storages have no common
+   * compare-and-swap, so a freeze during the write itself still can.
+   */
+  async #replace(read: readonly LogRun[], runs: readonly LogRun[]): Promise<readonly LogRun[]> {
+    if (stringifyJson(await readLogIndex(this.store, this.source)) !== stringifyJson(read))
+      throw new CodedError('SERVICE_UNAVAILABLE', 'the index of the log has changed meanwhile', {retryable: true})
+    await writeLogIndex(this.store, this.source, runs)
+    return runs
   }
 
   async #begin(id: number, space: Space, call: Call): Promise<LogRun> {
