@@ -25,7 +25,7 @@ import type {PsRequest} from '../rpc/ps-api.js'
 import type {LogLoss} from '../rpc/ps-messages.js'
 import {stateFrom} from './checkpoint/partition-backup.js'
 import {finishQuarantine, listQuarantined} from './recovery/quarantine.js'
-import {PartitionFiles, partitionsOnDisk} from './replica/partition-files.js'
+import {locatePartitions, PartitionFiles, partitionsOnDisk} from './replica/partition-files.js'
 import {invalidInfo} from './replica/partition-info.js'
 import type {PartitionHost} from './replica/partition-opening.js'
 import type {PartitionReplica} from './replica/partition-replica.js'
@@ -58,6 +58,8 @@ export class Partitions {
   #loop: Promise<void> = Promise.resolve()
   readonly #heldIds: HeldIds
   readonly #ownFiles: OwnFiles
+  /** Replaced by `recover`, which looks at the disks. */
+  #filesOf = (id: PartitionId) => PartitionFiles.of(this.host.env.disk, this.host.config.global.data, id)
 
   constructor(private readonly host: PartitionHost) {
     this.#heldIds = new HeldIds(host.nodeId)
@@ -75,6 +77,7 @@ export class Partitions {
   async recover(registration: Registration): Promise<void> {
     const {env, config} = this.host
     await this.#ownFiles.start()
+    this.#filesOf = await locatePartitions(env.disk, config.global.data)
     const listed = new Set(registration.p_ids)
     const orphans: Orphan[] = []
     for (const id of await partitionsOnDisk(env.disk, config.global.data)) {
@@ -292,7 +295,7 @@ export class Partitions {
     for (const id of await partitionsOnDisk(env.disk, config.global.data)) {
       const lifecycle = this.#lifecycles.get(id)
       if (lifecycle?.partition != null) continue
-      const files = PartitionFiles.of(env.disk, config.global.data, id)
+      const files = this.#filesOf(id)
       if (await files.isDiscarded()) continue
       const reason =
         lifecycle === undefined
@@ -344,7 +347,7 @@ export class Partitions {
         for (const listener of this.#leadershipListeners) listener(partition)
       },
     }
-    return new ReplicaLifecycle(id, this.host, listener, this.#stop.signal)
+    return new ReplicaLifecycle(this.#filesOf(id), this.host, listener, this.#stop.signal)
   }
 
   /** Runs `task` in the partition's turn. If the lifecycle was removed while the task waited, it runs on a new one. */

@@ -1,4 +1,4 @@
-import {cp, mkdtemp, readdir, readFile, rename, rm, stat, truncate, writeFile} from 'node:fs/promises'
+import {cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, truncate, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, vi} from 'vitest'
@@ -9,7 +9,7 @@ import {systemDisk} from '../../src/env/disk.js'
 import {type Failpoints, noFailpoints} from '../../src/env/failpoints.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {Partitions} from '../../src/ps/partitions.js'
-import {PartitionFiles} from '../../src/ps/replica/partition-files.js'
+import {locatePartitions, PartitionFiles} from '../../src/ps/replica/partition-files.js'
 import type {PartitionHost} from '../../src/ps/replica/partition-opening.js'
 import {segmentNames} from '../../src/raftstore/wal/segment.js'
 import {WriteAheadLog, type WriteAheadLogOptions} from '../../src/raftstore/wal/write-ahead-log.js'
@@ -24,6 +24,8 @@ interface NodeShape extends Pick<WriteAheadLogOptions, 'segmentBytes' | 'segment
   readonly ps?: Partial<PartitionHost['config']['ps']>
   readonly membersOf?: PartitionHost['membersOf']
   readonly failpoints?: Failpoints
+  /** A second data directory. */
+  readonly added?: string
 }
 
 /** The disk of one node, and the partitions that run on it. */
@@ -44,12 +46,13 @@ class Node {
       membersOf = alone.membersOf,
       failpoints = noFailpoints,
       ps,
+      added,
       ...segments
     }: NodeShape = {},
   ): Promise<Node> {
     const log = new WriteAheadLog(testEnv, {directory: join(root, 'raft'), ...segments})
     await log.start()
-    const config = testConfig([root])
+    const config = testConfig(added === undefined ? [root] : [root, added])
     const partitions = new Partitions({
       ...alone,
       membersOf,
@@ -365,6 +368,40 @@ describe('removing a partition', () => {
     expect(after.partitions.info([one], false)).toMatchObject([
       {error: expect.stringContaining('contains no partition')},
     ])
+  })
+})
+
+describe('after a data directory was added', () => {
+  it('a partition stays where it is, and a new one is placed by its id', async () => {
+    const before = await nodeWith(5)
+    await before.stop()
+    const added = await newRoot()
+    const after = await Node.start(before.root, [one], {added})
+    await after.partitions.create(three, testSpace())
+    expect(await after.ids()).toEqual(named(0, 5))
+    expect([await after.files('data'), await readdir(join(added, 'data'))]).toEqual([['1'], ['3']])
+    expect((await after.partitions.diskUsage())[0]?.engine_bytes).toBeGreaterThan(0)
+    await after.partitions.remove({partitionId: one, owner: testSpace()})
+    expect(await after.files('data')).toEqual([])
+  })
+
+  it.each([
+    ['data/1', 'added'],
+    ['meta/1', 'first'],
+  ])('%s in it beside a whole partition in the first one: the %s counts', async (left, wanted) => {
+    const first = await newRoot()
+    const added = await newRoot()
+    for (const path of [join(first, 'meta/1'), join(first, 'data/1'), join(added, left)])
+      await mkdir(path, {recursive: true})
+    const filesOf = await locatePartitions(systemDisk, [first, added])
+    expect(filesOf(one).root).toBe(wanted === 'first' ? first : added)
+  })
+
+  it('a partition that is only in quarantine belongs to the directory that has it', async () => {
+    const first = await newRoot()
+    await mkdir(join(first, 'aside/1-2'), {recursive: true})
+    const filesOf = await locatePartitions(systemDisk, [first, await newRoot()])
+    expect(filesOf(one).root).toBe(first)
   })
 })
 

@@ -57,7 +57,7 @@ export class PartitionFiles {
     this.data = join(root, 'data', String(id))
   }
 
-  /** Uses Vearch's placement: partition id modulo the number of data directories. */
+  /** The place of a new partition, as in Vearch: its id modulo the number of data directories. See `locatePartitions`. */
   static of(disk: Disk, directories: readonly string[], id: PartitionId): PartitionFiles {
     return new PartitionFiles(disk, directories[id % directories.length] ?? '', id)
   }
@@ -203,4 +203,20 @@ export async function partitionsOnDisk(disk: Disk, directories: readonly string[
     }
   }
   return [...found].sort((a, b) => a - b).map(partitionId)
+}
+
+/**
+ * Finds partitions where they are, because data directories may have been added since they were placed. The engine's data
+ * decides, then the small files, then a copy in quarantine; among equals, the place of a new partition.
+ */
+export async function locatePartitions(disk: Disk, directories: readonly string[]) {
+  const kinds = ['data', 'meta', 'aside']
+  const found = new Set<string>()
+  for (const parent of directories.flatMap((root) => kinds.map((kind) => join(root, kind))))
+    for (const name of await disk.list(parent)) found.add(join(parent, name.replace(/-\d+$/, '')))
+  return (id: PartitionId): PartitionFiles => {
+    const roots = [PartitionFiles.of(disk, directories, id).root, ...directories]
+    const [root] = kinds.flatMap((kind) => roots.filter((one) => found.has(join(one, kind, String(id)))))
+    return new PartitionFiles(disk, root ?? roots[0] ?? '', id)
+  }
 }

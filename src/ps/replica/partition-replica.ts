@@ -65,7 +65,7 @@ export class PartitionReplica {
   constructor(
     readonly id: PartitionId,
     private readonly host: PartitionHost,
-    private readonly files: PartitionFiles,
+    readonly files: PartitionFiles,
   ) {
     this.#events = host.env.log.child({partitionId: id})
     this.#ownCheckpoints = new Checkpoints(host.env, files.checkpoints)

@@ -31,7 +31,7 @@ import {firstStateIn} from '../recovery/quarantined-state.js'
 import {restoreFromPeer} from '../recovery/restore-from-peer.js'
 import {outdateShelved, shelvedCopy, unshelve} from '../recovery/shelved-replica.js'
 import {isOutOfResources} from '../server/resources.js'
-import {type Joining, PartitionFiles} from './partition-files.js'
+import type {Joining, PartitionFiles} from './partition-files.js'
 import {firstMembership, type PartitionHost} from './partition-opening.js'
 import {PartitionReplica} from './partition-replica.js'
 import {storedOwner} from './replica-owner.js'
@@ -59,7 +59,7 @@ interface OpenFailure {
 }
 
 export class ReplicaLifecycle {
-  readonly files: PartitionFiles
+  readonly id: PartitionId
   /** The space that the metadata listed for the partition when the server started, or when it was undeleted. */
   listedSpace: Space | null = null
   readonly #turns = new Turns()
@@ -73,13 +73,13 @@ export class ReplicaLifecycle {
   #peerRestore: AbortController | null = null
 
   constructor(
-    readonly id: PartitionId,
+    readonly files: PartitionFiles,
     private readonly host: PartitionHost,
     private readonly listener: LifecycleListener,
     /** Aborted when the node stops. */
     private readonly stopping: AbortSignal,
   ) {
-    this.files = PartitionFiles.of(host.env.disk, host.config.global.data, id)
+    this.id = files.id
     const onEnd = () => {
       if (this.#failure !== null) this.#failure = {...this.#failure, retryAt: 0}
       listener.converted()

@@ -3,7 +3,7 @@ import type {PartitionId} from '../../entity/ids.js'
 import type {PartitionBytes} from '../../entity/report.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {listQuarantined} from '../recovery/quarantine.js'
-import {PartitionFiles, partitionsOnDisk} from '../replica/partition-files.js'
+import {locatePartitions, partitionsOnDisk} from '../replica/partition-files.js'
 
 /** `logBytesOf` returns the size of a partition's entries in the shared log; null if the log is not open. */
 export async function diskUsage(
@@ -17,9 +17,10 @@ export async function diskUsage(
   }
   const present = await partitionsOnDisk(disk, roots)
   const ids = [...new Set([...present, ...quarantined.keys()])].sort((a, b) => a - b)
+  const filesOf = await locatePartitions(disk, roots)
   const usage: PartitionBytes[] = []
   for (const id of ids) {
-    const {data, live, checkpoints} = PartitionFiles.of(disk, roots, id)
+    const {data, live, checkpoints} = filesOf(id)
     // A file that checkpoints share with the engine counts for the engine.
     const counted = new Set<string>()
     const liveBytes = await bytesBelow(disk, live, counted)

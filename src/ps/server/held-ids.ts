@@ -6,7 +6,7 @@ import type {Disk} from '../../env/disk.js'
 import {type HighestIds, noIds, noteIds} from '../../meta/highest-ids.js'
 import {members} from '../../raft/membership.js'
 import {listQuarantined} from '../recovery/quarantine.js'
-import {PartitionFiles, partitionsOnDisk} from '../replica/partition-files.js'
+import {locatePartitions, PartitionFiles, partitionsOnDisk} from '../replica/partition-files.js'
 import type {PartitionReplica} from '../replica/partition-replica.js'
 import {storedOwner} from '../replica/replica-owner.js'
 
@@ -30,7 +30,7 @@ export class HeldIds {
     const closed = (await partitionsOnDisk(disk, roots)).filter((id) => !open.has(id))
     const copies = await listQuarantined(disk, roots)
     for (const files of [
-      ...closed.map((id) => PartitionFiles.of(disk, roots, id)),
+      ...closed.map(await locatePartitions(disk, roots)),
       ...copies.map(({directory, partition_id: id}) => new PartitionFiles(disk, directory, id)),
     ]) {
       noteIds(this.#highest, {partition: files.id})

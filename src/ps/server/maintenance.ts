@@ -8,7 +8,6 @@ import {refused} from '../../errors/coded-error.js'
 import {Scrubber} from '../checkpoint/scrubber.js'
 import {bySpace, clearQuarantine, expired, quarantinedData} from '../recovery/quarantined-data.js'
 import {compareReplicas} from '../recovery/replica-comparison.js'
-import {PartitionFiles} from '../replica/partition-files.js'
 import type {PartitionHost} from '../replica/partition-opening.js'
 import type {PartitionReplica} from '../replica/partition-replica.js'
 import type {ReplicaLifecycle} from '../replica/replica-lifecycle.js'
@@ -61,11 +60,10 @@ export class Maintenance {
 
   /** Measures the resources immediately instead of at the next interval. */
   async measure(): Promise<void> {
-    const {env, config} = this.host
-    this.#measuredAt = env.clock.nowMs()
+    this.#measuredAt = this.host.env.clock.nowMs()
     const byRoot = new Map<string, boolean>()
     for (const partition of this.kept.opened()) {
-      const {root} = PartitionFiles.of(env.disk, config.global.data, partition.id)
+      const {root} = partition.files
       const exhausted = byRoot.get(root) ?? (await isOutOfResources(this.host, root))
       byRoot.set(root, exhausted)
       partition.settings.measured(exhausted)
