@@ -31,6 +31,8 @@ export interface MemberProgress {
   readonly next: number
   readonly isPaused: boolean
   readonly isActive: boolean
+  /** It is active, or was until the quorum check that has just cleared `isActive`, and has had no time to reply since. */
+  readonly isReachable: boolean
   /** It has sent no reply for an election timeout or longer. */
   readonly isSilent: boolean
   readonly inflightMessages: number
@@ -60,6 +62,7 @@ export function report(core: Core): RaftReport {
       next,
       isPaused,
       isActive,
+      isReachable: isActive || (!wasSilent && match > 0 && core.electionElapsed < config.heartbeatTicks),
       isSilent: wasSilent && !isActive,
       inflightMessages: inflight.appends.length,
     })),

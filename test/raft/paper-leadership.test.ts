@@ -232,3 +232,17 @@ test('a leader reports a member as silent that has not replied for an election t
   replyFrom(3)
   expect(silentAfter(1)).toEqual([])
 })
+
+test('a member stays reachable across a quorum check for one heartbeat, unless it has never replied', () => {
+  const core = new Core({voters: 3, config: {electionTicks: 10, heartbeatTicks: 5}}).become('leader')
+  const reachableAfter = (ticks: number) => {
+    for (let tick = 0; tick < ticks; tick++) core.raft.tick()
+    return core.raft.status().members.flatMap(({node, isReachable}) => (isReachable ? [node] : []))
+  }
+  core.run()
+  expect(reachableAfter(0)).toEqual([])
+  core.step({type: 'append-accepted', from: 2, term: 1, index: 1})
+  expect(reachableAfter(10)).toEqual([2])
+  expect(core.raft.status().members.map(({isActive}) => isActive)).toEqual([false, false])
+  expect(reachableAfter(5)).toEqual([])
+})

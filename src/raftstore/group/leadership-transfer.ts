@@ -65,7 +65,7 @@ export class LeadershipTransfer {
 
 /** Among voters with equal logs the next higher id, so that leadership reaches every voter if each one passes it on. */
 function bestTarget({id, members, membership}: RaftReport): NodeId | null {
-  const voters = members.filter(({node, isActive}) => isActive && membership.voters.includes(node))
+  const voters = members.filter(({node, isReachable}) => isReachable && membership.voters.includes(node))
   const isAfter = (node: NodeId) => Number(node > id)
   voters.sort((a, b) => b.match - a.match || isAfter(b.node) - isAfter(a.node) || a.node - b.node)
   return voters[0]?.node ?? null
