@@ -6,6 +6,7 @@
 import {type AnalyserName, analyserNames, FieldType, type IndexSpec, isScalarIndexType} from '../entity/field.js'
 import {oncePer} from '../entity/maps.js'
 import type {Space} from '../entity/space.js'
+import {CodedError} from '../errors/coded-error.js'
 
 export interface SpaceIndex {
   readonly name: string
@@ -66,6 +67,13 @@ export function vectorIndexOf(space: FieldsAndIndexes, field: string): SpaceInde
 
 export function hasVectorIndexOn(space: FieldsAndIndexes, field: string): boolean {
   return vectorIndexOn(space, field) !== undefined
+}
+
+/** Errors: SEARCH_ENGINE_ERR. */
+export function requireVectorIndex(space: FieldsAndIndexes, field: string): void {
+  if (hasVectorIndexOn(space, field)) return
+  const reason = `No index type specified for vector query ${field}: the field has no index, add one first`
+  throw new CodedError('SEARCH_ENGINE_ERR', reason)
 }
 
 function vectorIndexOn(space: FieldsAndIndexes, field: string): SpaceIndex | undefined {

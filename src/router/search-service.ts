@@ -7,6 +7,7 @@
  */
 
 import {metricOf} from '../engine/metric.js'
+import {hasVectorIndexOn, requireVectorIndex} from '../engine/space-indexes.js'
 import {both, type StoredDocument} from '../entity/document.js'
 import {isNormalised} from '../entity/field.js'
 import type {PartitionId} from '../entity/ids.js'
@@ -78,7 +79,10 @@ export class SearchService {
   /** Returns the reply; for a search with many vectors, as pieces of JSON. */
   async search(given: SearchRequest, context: RequestContext): Promise<SearchReply | AsyncGenerator<string>> {
     const {spaces} = this.parts
-    const space = spaces.known(given, context) ?? (await refusing('failed', () => spaces.find(given, context)))
+    const known = spaces.known(given, context)
+    // An index that is missing may have just been added.
+    const isReady = known !== null && given.vectors.every(({field}) => hasVectorIndexOn(known, field))
+    const space = isReady ? known : await refusing('failed', () => spaces.current(given, context))
     const hasIds = given.vectors.some(({documentId}) => documentId !== undefined)
     const request = hasIds ? await refusing('invalid', () => this.#withStoredVectors(given, space, context)) : given
     const search = refusing('invalid', () => this.#checked(request, space, context))
@@ -276,6 +280,7 @@ export class SearchService {
   /** Returns the best hits of each query vector in all partitions. */
   async #nearest(search: Search, topK: number, size: AnswerSize): Promise<Found> {
     const {space, query} = search
+    for (const {field} of query.vectors) requireVectorIndex(space, field)
     const {answers, failure} = partialAnswers(await this.#ask(search, topK, size), 'reads', search.context.notes)
     const lists = answers.map(({hits}) => hits)
     const metric = metricOf(space, query.vectors[0]?.field ?? '', search.params)
@@ -293,6 +298,7 @@ export class SearchService {
     const loadBalance = readLoadBalance(request.loadBalance)
     const {vectors, weights, queries} = query
     const how = {loadBalance, context}
+    const pinned = withMetric(params, space, vectors)
     const ask = (partition: PartitionId, bytesMax: number) => {
       const body = {
         bytesMax,
@@ -301,7 +307,7 @@ export class SearchService {
         offset: 0,
         filter,
         exact: request.bruteForce,
-        params,
+        params: pinned,
         projection,
         vectors,
         weights,
@@ -314,6 +320,15 @@ export class SearchService {
     const timed = explanation?.timing(ask) ?? ask
     return boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)
   }
+}
+
+/**
+ * Names the metric by which the hits will be merged, because a partition may be changing the index. Fields with different
+ * metrics have none in common.
+ */
+function withMetric(params: Search['params'], space: Space, vectors: WireSearch['vectors']): Search['params'] {
+  const metrics = vectors.map(({field}) => metricOf(space, field, params))
+  return metrics.every((metric) => metric === metrics[0]) ? {...params, metric_type: metrics[0]} : params
 }
 
 function explained({request, lists, explanation}: Search): Pick<SearchReply, 'explain' | 'ignored'> {

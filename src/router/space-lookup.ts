@@ -48,8 +48,11 @@ export class SpaceLookup {
 
   /** Throws PARAM_ERROR if the space is being created or, with Vearch's text, if it or its database does not exist. */
   async find(names: SpaceNames, context: RequestContext): Promise<Space> {
-    const known = this.known(names, context)
-    if (known !== null) return known
+    return this.known(names, context) ?? this.current(names, context)
+  }
+
+  /** As `find`, after the view has caught up with the store. */
+  async current(names: SpaceNames, context: RequestContext): Promise<Space> {
     const {account} = context
     await catchUp(this.view, this.clock, context.signal)
     const found = this.#lookup(names, account?.scope ?? null)

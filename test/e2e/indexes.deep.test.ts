@@ -50,6 +50,38 @@ it('the last vector index can be replaced by one with another type and metric', 
   expect(await found()).toEqual(['10', '9'])
 })
 
+it('searches get the nearest documents or code 461 while the index is removed and added', async () => {
+  const index = {name: 'near', type: 'HNSW', field_name: 'v', params: {metric_type: 'L2'}}
+  const fields = [{name: 'v', type: 'vector', dimension: 2}]
+  const space = {name: 'changing', partition_num: 2, replica_num: 1, fields, indexes: [index]}
+  expect(await ask('POST', '/dbs/d/spaces', space)).toMatchObject({code: 0})
+  const changing = {db_name: 'd', space_name: space.name}
+  const documents = Array.from({length: 40}, (_, n) => ({_id: `${n + 1}`, v: [n + 1, 0]}))
+  expect(await ask('POST', '/document/upsert', {...changing, documents})).toMatchObject({code: 0})
+  const request = {...changing, vectors: [{field: 'v', feature: [1, 0]}], limit: 2}
+  const search = async () => {
+    const {code, data} = await ask('POST', '/document/search', request)
+    const failure = code || data.failed_partitions?.[0].code
+    return failure ? `code ${failure}` : data.documents[0].map((hit: {_id: string}) => hit._id).join()
+  }
+  const answers = new Set<string>()
+  let isChanging = true
+  const clients = Array.from({length: 4}, async () => {
+    while (isChanging) answers.add(await search())
+  })
+  try {
+    for (let round = 0; round < 8; round++) {
+      expect(await ask('DELETE', '/dbs/d/spaces/changing/indexes/near')).toMatchObject({code: 0})
+      expect(await ask('POST', '/dbs/d/spaces/changing/indexes', {indexes: [index]})).toMatchObject({code: 0})
+      expect(await search()).toBe('1,2')
+    }
+  } finally {
+    isChanging = false
+    await Promise.all(clients)
+  }
+  expect([...answers].sort()).toEqual(['1,2', 'code 461'])
+})
+
 describe('full-text search', () => {
   const items = {db_name: 'd', space_name: 'items'}
   const titles = [

@@ -3,9 +3,9 @@ import type {Hit, Projection, ReplicaEngine} from '../../engine/engine.js'
 import {compareScores, metricOf} from '../../engine/metric.js'
 import type {Caller} from '../../engine/read-turns.js'
 import type {SearchNotes} from '../../engine/search-notes.js'
-import {hasVectorIndexOn} from '../../engine/space-indexes.js'
+import {requireVectorIndex} from '../../engine/space-indexes.js'
 import type {Space} from '../../entity/space.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {paramError} from '../../errors/coded-error.js'
 import {onlyIds, type WireSearch} from '../../rpc/ps-messages.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
 import {hitsMax, inRange, limitTooHigh} from './read-errors.js'
@@ -32,10 +32,7 @@ export function searchVectors(
   inRange('offset', search.offset, 0, hitsMax - search.topK)
   const searchField = (vector: Searched, projection: Projection, notes: SearchNotes | undefined) => {
     const queries = queriesOf(state, vector, search.queries)
-    if (!hasVectorIndexOn(state.space, vector.field)) {
-      const reason = `No index type specified for vector query ${vector.field}: the field has no index, add one first`
-      throw new CodedError('SEARCH_ENGINE_ERR', reason)
-    }
+    requireVectorIndex(state.space, vector.field)
     return engine.search({
       field: vector.field,
       queries,
