@@ -6,7 +6,7 @@ import {voteResult} from './quorum.js'
 import {becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate, castVote, isPromotable} from './role.js'
 import {type Core, lastIndex, send, sendAfter} from './state.js'
 import {lastTermOf, termAt} from './term-index.js'
-import {decideVote} from './vote.js'
+import {grantsVote} from './vote.js'
 
 /** Begins a campaign if this node is allowed to. */
 export function campaign(core: Core): void {
@@ -31,7 +31,7 @@ export function handleVoteRequest(core: Core, request: VoteRequest): void {
     lastIndex: Math.max(lastIndex(core), joinedAfter.index),
     lastTerm: Math.max(lastTermOf(core.log.termIndex), joinedAfter.term),
   }
-  const {isGranted} = decideVote({term: core.term, vote: core.vote, leader: core.leader, ...last}, request)
+  const isGranted = grantsVote({term: core.term, vote: core.vote, leader: core.leader, ...last}, request)
   if (request.type === 'pre-vote') {
     const term = isGranted ? request.term : core.term
     send(core, {...voteReply(core, request, isGranted), term})

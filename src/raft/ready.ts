@@ -1,6 +1,5 @@
 import type {NodeId} from '../entity/ids.js'
 import type {Entry, HardState, SnapshotMeta} from './entry.js'
-import type {Membership} from './membership.js'
 import type {RaftMessage} from './message.js'
 import type {ReadState} from './reads.js'
 
@@ -48,8 +47,6 @@ export interface Ready {
   readonly messagesAfter: readonly RaftMessage[]
   /** Must be applied in order, batch after batch; they are already durable here. Acknowledged by `applied(index)`. */
   readonly committed: readonly Entry[]
-  /** The membership from `index` on, for each membership entry in `committed`; a snapshot needs it. */
-  readonly memberships: readonly {readonly index: number; readonly membership: Membership}[]
   readonly reads: readonly ReadState[]
   /** Null if unchanged. */
   readonly softState: SoftState | null

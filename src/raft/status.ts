@@ -10,15 +10,12 @@ import {termAt} from './term-index.js'
 
 export interface RaftReport extends HardState, SoftState {
   readonly id: NodeId
-  readonly firstIndex: number
   readonly lastIndex: number
   readonly durable: number
   /** The term of the entry at `commit`. */
   readonly commitTerm: number
   readonly applied: number
   readonly membership: Membership
-  /** The node that leadership is being transferred to. */
-  readonly transferTo: NodeId | null
   readonly isRestoring: boolean
   /** The leader's knowledge of the other members; empty on other nodes. */
   readonly members: readonly MemberProgress[]
@@ -46,14 +43,12 @@ export function report(core: Core): RaftReport {
     leader: core.leader,
     term: core.term,
     vote: core.vote,
-    firstIndex: log.termIndex.beforeIndex + 1,
     lastIndex: log.termIndex.lastIndex,
     durable: log.durable,
     commit: log.commit,
     commitTerm: termAt(log.termIndex, log.commit) ?? 0,
     applied: log.applied,
     membership: core.membership,
-    transferTo: core.transfer?.to ?? null,
     isRestoring: log.restoring !== null,
     members: [...progress].map(([node, {mode, match, next, isPaused, isActive, wasSilent, inflight}]) => ({
       node,

@@ -20,7 +20,7 @@ const nothing: readonly never[] = []
 export function takeReady(core: Core): Ready | null {
   flush(core)
   const committed = takeCommitted(core)
-  const memberships = committed.length === 0 ? nothing : enactAll(core, committed)
+  for (const entry of committed) if (entry.kind === 'membership') enact(core, entry.membership)
   leaveIfDue(core)
   if (committed.length > 0) flush(core)
   if (committed.length === 0 && isIdle(core)) return null
@@ -38,7 +38,6 @@ export function takeReady(core: Core): Ready | null {
     messages: taken(core.messages),
     messagesAfter: taken(core.messagesAfter),
     committed,
-    memberships,
     reads: taken(core.reads.confirmed),
     softState: takeSoftState(core),
     entriesWanted: taken(core.entriesWanted),
@@ -85,12 +84,6 @@ function takeCommitted(core: Core): readonly Entry[] {
   log.applying += entries.length
   log.applyingBatches.push(log.applying)
   return entries
-}
-
-function enactAll(core: Core, committed: readonly Entry[]): Ready['memberships'] {
-  const changes = committed.filter((entry) => entry.kind === 'membership')
-  for (const {membership} of changes) enact(core, membership)
-  return changes.map(({index, membership}) => ({index, membership}))
 }
 
 function enact(core: Core, membership: Membership): void {

@@ -20,20 +20,12 @@ export interface Ballot {
   readonly lastTerm: number
 }
 
-export interface VoteDecision {
-  readonly isGranted: boolean
-  readonly reason: 'the log is current' | 'the log is behind' | 'the vote of this term is given' | 'the term has passed'
-}
-
-export function decideVote(voter: Voter, ballot: Ballot): VoteDecision {
-  if (ballot.term < voter.term) return {isGranted: false, reason: 'the term has passed'}
+export function grantsVote(voter: Voter, ballot: Ballot): boolean {
+  if (ballot.term < voter.term) return false
   // A pre-vote for a later term asks what the voter would do in that term, in which it has no vote and no leader yet.
   const isAhead = ballot.type === 'pre-vote' && ballot.term > voter.term
   const isFree = isAhead || voter.vote === ballot.from || (voter.vote === null && voter.leader === null)
-  if (!isFree) return {isGranted: false, reason: 'the vote of this term is given'}
-  return isCurrent(ballot, voter)
-    ? {isGranted: true, reason: 'the log is current'}
-    : {isGranted: false, reason: 'the log is behind'}
+  return isFree && isCurrent(ballot, voter)
 }
 
 type LogEnd = Pick<Voter, 'lastIndex' | 'lastTerm'>

@@ -1,7 +1,7 @@
 /** Which candidate a node votes for, and which candidate wins (§5.2 and §5.4.1, thesis §4.2.3 and §9.6). */
 import {describe, expect, test} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
-import {decideVote} from '../../src/raft/vote.js'
+import {grantsVote} from '../../src/raft/vote.js'
 import {Core} from './network/core.js'
 
 type End = readonly [term: number, index: number]
@@ -24,7 +24,7 @@ describe.each(['vote', 'pre-vote'] as const)(
   (type) => {
     test.each(logs)('%s', (_, [voterTerm, voterIndex], [lastTerm, lastIndex], isGranted) => {
       const voter = {term: 4, vote: null, leader: null, lastTerm: voterTerm, lastIndex: voterIndex}
-      expect(decideVote(voter, {type, from: nodeId(2), term: 5, lastTerm, lastIndex}).isGranted).toBe(isGranted)
+      expect(grantsVote(voter, {type, from: nodeId(2), term: 5, lastTerm, lastIndex})).toBe(isGranted)
     })
   },
 )
@@ -34,43 +34,25 @@ const requests: readonly (readonly [
   {vote: number | null; leader: number | null},
   'vote' | 'pre-vote',
   term: number,
-  string,
+  isGranted: boolean,
 ])[] = [
-  ['the vote is free', {vote: null, leader: null}, 'vote', 4, 'the log is current'],
-  ['this candidate has the vote already', {vote: 2, leader: null}, 'vote', 4, 'the log is current'],
-  ['another candidate has the vote', {vote: 3, leader: null}, 'vote', 4, 'the vote of this term is given'],
-  ['there is a leader', {vote: null, leader: 3}, 'vote', 4, 'the vote of this term is given'],
-  ['this candidate has the vote and leads', {vote: 2, leader: 2}, 'vote', 4, 'the log is current'],
-  ['the term has passed', {vote: null, leader: null}, 'vote', 3, 'the term has passed'],
-  [
-    'another candidate has the vote, and the pre-vote is for the next term',
-    {vote: 3, leader: 3},
-    'pre-vote',
-    5,
-    'the log is current',
-  ],
-  [
-    'another candidate has the vote, and the pre-vote is for this term',
-    {vote: 3, leader: null},
-    'pre-vote',
-    4,
-    'the vote of this term is given',
-  ],
-  [
-    'the vote is free, and the pre-vote is for this term',
-    {vote: null, leader: null},
-    'pre-vote',
-    4,
-    'the log is current',
-  ],
-  ['the pre-vote is for an earlier term', {vote: null, leader: null}, 'pre-vote', 3, 'the term has passed'],
+  ['the vote is free', {vote: null, leader: null}, 'vote', 4, true],
+  ['this candidate has the vote already', {vote: 2, leader: null}, 'vote', 4, true],
+  ['another candidate has the vote', {vote: 3, leader: null}, 'vote', 4, false],
+  ['there is a leader', {vote: null, leader: 3}, 'vote', 4, false],
+  ['this candidate has the vote and leads', {vote: 2, leader: 2}, 'vote', 4, true],
+  ['the term has passed', {vote: null, leader: null}, 'vote', 3, false],
+  ['another candidate has the vote, and the pre-vote is for the next term', {vote: 3, leader: 3}, 'pre-vote', 5, true],
+  ['another candidate has the vote, and the pre-vote is for this term', {vote: 3, leader: null}, 'pre-vote', 4, false],
+  ['the vote is free, and the pre-vote is for this term', {vote: null, leader: null}, 'pre-vote', 4, true],
+  ['the pre-vote is for an earlier term', {vote: null, leader: null}, 'pre-vote', 3, false],
 ]
 
 describe('a node votes once in a term (§5.2):', () => {
-  test.each(requests)('when %s', (_, {vote, leader}, type, term, reason) => {
+  test.each(requests)('when %s', (_, {vote, leader}, type, term, isGranted) => {
     const idOf = (node: number | null) => (node === null ? null : nodeId(node))
     const voter = {term: 4, vote: idOf(vote), leader: idOf(leader), lastTerm: 1, lastIndex: 1}
-    expect(decideVote(voter, {type, from: nodeId(2), term, lastTerm: 1, lastIndex: 1}).reason).toBe(reason)
+    expect(grantsVote(voter, {type, from: nodeId(2), term, lastTerm: 1, lastIndex: 1})).toBe(isGranted)
   })
 })
 

@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
-import {type Ballot, decideVote, type Voter} from '../../src/raft/vote.js'
+import {type Ballot, grantsVote, type Voter} from '../../src/raft/vote.js'
 import {property} from '../harness/property.js'
 
 const small = fc.nat(4)
@@ -25,7 +25,7 @@ const ballot: fc.Arbitrary<Ballot> = fc.record({
 function after(before: Voter, request: Ballot): Voter {
   if (request.type === 'pre-vote') return before
   const current = request.term > before.term ? {...before, term: request.term, vote: null, leader: null} : before
-  return decideVote(current, request).isGranted ? {...current, vote: request.from} : current
+  return grantsVote(current, request) ? {...current, vote: request.from} : current
 }
 
 describe('a voter', () => {
@@ -41,7 +41,7 @@ describe('a voter', () => {
   })
 
   property('grants no vote to a candidate whose log lacks entries that it has', [voter, ballot], (current, request) => {
-    if (!decideVote(current, request).isGranted) return
+    if (!grantsVote(current, request)) return
     const [behind] = [current, request].toSorted((a, b) => a.lastTerm - b.lastTerm || a.lastIndex - b.lastIndex)
     if (behind === request) expect([request.lastTerm, request.lastIndex]).toEqual([current.lastTerm, current.lastIndex])
   })
@@ -55,15 +55,13 @@ describe('a voter', () => {
         lastTerm: request.lastTerm + terms,
         lastIndex: terms > 0 ? entries : request.lastIndex + entries,
       }
-      if (decideVote(current, request).isGranted) expect(decideVote(current, better).isGranted).toBe(true)
+      if (grantsVote(current, request)) expect(grantsVote(current, better)).toBe(true)
     },
   )
 
   property('answers a pre-vote as it would answer the vote of that term', [voter, ballot], (current, request) => {
     fc.pre(request.term > current.term)
     const then = {...current, term: request.term, vote: null, leader: null}
-    expect(decideVote(current, {...request, type: 'pre-vote'}).isGranted).toBe(
-      decideVote(then, {...request, type: 'vote'}).isGranted,
-    )
+    expect(grantsVote(current, {...request, type: 'pre-vote'})).toBe(grantsVote(then, {...request, type: 'vote'}))
   })
 })

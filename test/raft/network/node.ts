@@ -97,7 +97,7 @@ export class TestNode {
     if (ready === null) return null
     this.writing.push(ready)
     for (const message of ready.messages) this.#assertDurable(message)
-    this.memberships.push(...ready.memberships)
+    this.memberships.push(...ready.committed.filter((entry) => entry.kind === 'membership'))
     this.held.push(...ready.committed)
     const last = ready.committed.at(-1)
     if (last !== undefined && this.termOf(last.index) !== last.term) throw new Error(`${last.index} is not durable`)

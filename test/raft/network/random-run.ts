@@ -149,7 +149,7 @@ export class RandomRun {
     if (ready === null) return
     this.counts.committed += ready.committed.length
     if (ready.snapshot !== null) this.counts.snapshots += 1
-    if (ready.memberships.length > 0) this.counts.changes += 1
+    if (ready.committed.some(({kind}) => kind === 'membership')) this.counts.changes += 1
     for (const {context, index} of ready.reads) {
       const floor = this.#readFloors.get(context) ?? 0
       if (index < floor)

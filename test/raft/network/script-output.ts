@@ -15,7 +15,8 @@ export function messageText(message: RaftMessage): string {
 }
 
 export function readyLines(id: NodeId, ready: Ready): string[] {
-  const {hardState, entries, snapshot, messages, committed, memberships, reads, softState} = ready
+  const {hardState, entries, snapshot, messages, committed, reads, softState} = ready
+  const memberships = committed.filter((entry) => entry.kind === 'membership')
   const lines: string[] = []
   if (softState !== null)
     lines.push(`is ${softState.role} of term ${softState.term}, leader ${softState.leader ?? '-'}`)
