@@ -9,7 +9,6 @@ import {type ItemOutcome, outcomesOf} from './outcome.js'
 import {refusing} from './refusal.js'
 import type {RouterParts} from './router-parts.js'
 import {routingOf} from './routing.js'
-import type {CallBody} from './scatter.js'
 import {requirePartition} from './search-request.js'
 import type {SpaceNames} from './space-lookup.js'
 
@@ -26,7 +25,6 @@ export interface IndexReply {
 export interface IndexRequest extends SpaceNames {
   /** 0 for all partitions. */
   readonly partitionId: number
-  readonly dropBeforeRebuild: boolean
 }
 
 export class IndexService {
@@ -43,25 +41,23 @@ export class IndexService {
 
   /** Starts a merge on every replica. A replica answers first and then continues on its own. */
   forceMerge(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
-    return this.#everywhere('forceMerge', request, {}, context)
+    return this.#everywhere('forceMerge', request, context)
   }
 
   /** Starts a rebuild in the same way as `forceMerge`. */
   rebuild(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
-    const {dropBeforeRebuild} = request
-    return this.#everywhere('rebuildIndex', request, {dropBeforeRebuild}, context)
+    return this.#everywhere('rebuildIndex', request, context)
   }
 
-  async #everywhere<M extends 'forceMerge' | 'rebuildIndex'>(
-    method: M,
+  async #everywhere(
+    method: 'forceMerge' | 'rebuildIndex',
     request: IndexRequest,
-    body: CallBody<M>,
     context: RequestContext,
   ): Promise<IndexReply> {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const partitions = chosenPartitions(space, request)
     const outcomes = await Promise.all(
-      partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, body, context)),
+      partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, {}, context)),
     )
     return counted(outcomes.flat())
   }

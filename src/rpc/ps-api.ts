@@ -419,7 +419,7 @@ export interface PsApi {
   flush: {request: {partitionId: PartitionId}; response: Empty}
   /** Starts to index documents that are not indexed yet, and answers at once. */
   forceMerge: {request: {partitionId: PartitionId}; response: Empty}
-  rebuildIndex: {request: {partitionId: PartitionId; dropBeforeRebuild: boolean}; response: Empty}
+  rebuildIndex: {request: {partitionId: PartitionId}; response: Empty}
 }
 
 /** What a router adds to its calls, so that a server's records of slow requests fit its own. */

@@ -199,6 +199,7 @@ export function indexRequest(body: unknown): IndexRequest {
   const read = (reader: JsonReader) => ({
     ...spaceNames(reader),
     partitionId: reader.integer('partition_id', 'uint32') ?? 0,
+    // It has no effect, but a value of another type is refused.
     dropBeforeRebuild: reader.boolean('drop_before_rebuild') ?? false,
   })
   return readWhole(body, 'IndexRequest', read, {ignored: ['limit_cpu', 'describe']})
