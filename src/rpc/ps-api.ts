@@ -177,7 +177,6 @@ export interface PsApi {
     response: ReplicaReports
   }
   stats: {request: Empty; response: ServerStats}
-  getEngineConfig: {request: {partitionId: PartitionId}; response: SpaceConfig}
   setEngineConfig: {request: {partitionId: PartitionId; config: SpaceConfig}; response: Empty}
   setResourceLimit: {
     request: {partitionIds: readonly PartitionId[]; exhausted: boolean | null}

@@ -52,7 +52,7 @@ describe.each(formats)('format %s', (format) => {
     expect(third).toBeNull()
     expect(fourth).toMatchObject({id: 'd4', fields: {n: 4, s: 'changed', l: 4n, tags: ['t4']}})
     expect(server.partition().space.version).toBe(2)
-    expect(server.partition().config.refresh_interval).toBe(7)
+    expect(server.partition().settings.refreshIntervalMs(server.partition().space)).toBe(7)
     await server.partition().writes.upsert(encodeDocuments([whole('new', 1)]))
     await server.stop()
     const again = await convertedServer(root, systemDisk)

@@ -22,7 +22,8 @@ export async function writeOneServer(target: string): Promise<void> {
   await partition.writes.delete(['d3'])
   await partition.writes.upsert(encodeDocuments([part('d4', {s: 'changed'})]))
   await partition.writes.updateSpace({...testSpace(), version: 2})
-  await partition.settings.configure({...partition.config, refresh_interval: 7})
+  const {id, db_id} = partition.space
+  await partition.settings.configure({id, db_id, refresh_interval: 7, enable_id_cache: false})
   await rm(target, {recursive: true, force: true})
   await cp(root, target, {recursive: true, filter: (path) => !/LOCK|\/live$/.test(path)})
   await server.stop()

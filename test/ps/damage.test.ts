@@ -25,7 +25,7 @@ async function diskOf(ending: 'stop' | 'kill'): Promise<SimDisk> {
     await server.partition().writes.upsert(encodeDocuments([whole(id, at)]))
     if (at === 9 || at === 19) await server.partition().flush()
   }
-  await server.partition().settings.configure({...server.partition().config, refresh_interval: 7})
+  await server.partition().settings.configure({refresh_interval: 7})
   if (ending === 'stop') await server.stop()
   return disk.fork()
 }

@@ -12,6 +12,7 @@ import {EtcdStore} from '../../src/meta/etcd-store.js'
 import {Keys} from '../../src/meta/keys.js'
 import {MetaRepository, putRecord} from '../../src/meta/repository.js'
 import {PartitionServer, type StartStep} from '../../src/ps/partition-server.js'
+import {PartitionFiles} from '../../src/ps/replica/partition-files.js'
 import {storedFormats} from '../../src/ps/server/stored-formats.js'
 import {RecordKind, recordHeaderBytes} from '../../src/raftstore/wal/record.js'
 import {scanRecords} from '../../src/raftstore/wal/scan.js'
@@ -97,6 +98,10 @@ afterEach(async () => {
   master.stop()
   await rm(root, {recursive: true})
 })
+
+async function storedConfig() {
+  return (await new PartitionFiles(testEnv.disk, join(root, 'data'), one).readSettings())?.config
+}
 
 interface Differences {
   readonly onStep?: (step: StartStep) => void
@@ -458,14 +463,10 @@ describe('a running partition server', () => {
     expect(await call(ps, 'requestRates', {})).toMatchObject({errors: 1})
   })
 
-  it('stores settings, and reports them and its statistics', async () => {
+  it('stores settings, and reports its statistics', async () => {
     const ps = await serving()
-    expect(await call(ps, 'getEngineConfig', {partitionId: one})).toMatchObject({refresh_interval: 1000})
     await call(ps, 'setEngineConfig', {partitionId: one, config: {refresh_interval: -1, slow_search_time: 5}})
-    expect(await call(ps, 'getEngineConfig', {partitionId: one})).toMatchObject({
-      refresh_interval: -1,
-      slow_search_time: 5,
-    })
+    expect(await storedConfig()).toEqual({refresh_interval: -1, slow_search_time: 5})
     await call(ps, 'setResourceLimit', {partitionIds: [one], exhausted: true})
     const refused = call(ps, 'upsert', {partitionId: one, documents: encodeDocuments([whole('a', 1)])})
     await expect(refused).rejects.toMatchObject({errorName: 'PARTITION_RESOURCE_EXHAUSTED'})
@@ -481,10 +482,9 @@ describe('a running partition server', () => {
     await repository.store.transact({then: [putRecord(repository.keys.spaceConfig(db_id, id), changed)]})
     master.p_ids = [one]
     master.spaces = [testSpace()]
-    const again = await started()
-    const config = () => call(again, 'getEngineConfig', {partitionId: one})
-    await until('the settings are current', async () => (await config()).refresh_interval === 7_000)
-    expect(await config()).toMatchObject(changed)
+    await started()
+    await until('the settings are current', async () => (await storedConfig())?.refresh_interval === 7_000)
+    expect(await storedConfig()).toMatchObject(changed)
   })
 
   it('begins anew with a copy from before a change of the indexes, and refuses one with other fields by their names', async () => {

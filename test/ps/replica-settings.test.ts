@@ -1,4 +1,5 @@
 import {expect, test} from 'vitest'
+import {PartitionFiles} from '../../src/ps/replica/partition-files.js'
 import {emptyDisk} from '../engine/columns/segments.js'
 import {serverOn} from './one-server.js'
 
@@ -14,7 +15,12 @@ test('simultaneous changes of the settings of a replica are all in force, also a
   ])
   await first.stop()
   const second = await serverOn('/data', disk)
-  expect(second.partition().config).toMatchObject({refresh_interval: 1_234_567, slow_search_time: 5})
+  // This writes what the second server has loaded.
+  await second.partition().settings.configure({})
+  expect((await new PartitionFiles(disk, '/data', second.partition().id).readSettings())?.config).toMatchObject({
+    refresh_interval: 1_234_567,
+    slow_search_time: 5,
+  })
   expect([settings.exhausted, second.partition().settings.exhausted]).toEqual([true, true])
   await second.stop()
 })

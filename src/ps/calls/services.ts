@@ -96,7 +96,6 @@ export class Services {
       }),
       cancelRequest: async ({id}) => ({requests: this.#calls.requests.cancel(id)}),
       requestRates: async () => this.#calls.requests.rates.read(),
-      getEngineConfig: async (request) => replicaFor(partitions, request).config,
       setEngineConfig: async (request) => done(replicaFor(partitions, request).settings.configure(request.config)),
       setResourceLimit: async ({partitionIds, exhausted}) => {
         const named = partitions.opened().filter(({id}) => partitionIds.length === 0 || partitionIds.includes(id))

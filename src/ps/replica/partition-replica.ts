@@ -3,7 +3,7 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition as PartitionRecord} from '../../entity/partition.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
-import type {Space, SpaceConfig} from '../../entity/space.js'
+import type {Space} from '../../entity/space.js'
 import type {Log} from '../../env/log.js'
 import type {Address} from '../../env/net/network.js'
 import {assert} from '../../errors/assert.js'
@@ -439,10 +439,6 @@ export class PartitionReplica {
     if (isKnown) return
     if (deleted === null) this.#events.info('partition.files.back')
     else this.#events.error('partition.files.deleted', {path: deleted})
-  }
-
-  get config(): SpaceConfig {
-    return this.settings.configOf(this.space)
   }
 
   /**

@@ -34,17 +34,7 @@ export class ReplicaSettings {
     this.#stored = (await this.files.readSettings()) ?? this.#stored
   }
 
-  /** Returns the settings in force: those of this replica, or else those of its space. */
-  configOf({id, db_id, refresh_interval, enable_id_cache}: Space): SpaceConfig {
-    const ofSpace = {
-      id,
-      db_id,
-      refresh_interval: refresh_interval ?? refreshIntervalDefaultMs,
-      enable_id_cache: enable_id_cache ?? false,
-    }
-    return {...ofSpace, path: this.files.data, ...this.#stored.config}
-  }
-
+  /** Returns the interval in force: that of this replica, or else that of its space. */
   refreshIntervalMs(space: Space): number {
     return this.#stored.config.refresh_interval ?? space.refresh_interval ?? refreshIntervalDefaultMs
   }

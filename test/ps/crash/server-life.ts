@@ -197,7 +197,7 @@ export class ServerLife {
       ledger.settle(model.contentText()),
       `no allowed history leads to this state of the partition: ${model.contentText()}`,
     )
-    const {refresh_interval = 0} = partition.config
+    const refresh_interval = partition.settings.refreshIntervalMs(partition.space)
     const shown = refresh_interval === 1_000 ? 0 : refresh_interval
     must(shown >= setting.acknowledged && shown <= setting.submitted, `a setting is ${shown}`)
     this.external.setting = {submitted: Math.max(setting.submitted, shown), acknowledged: shown}
@@ -337,7 +337,7 @@ export class ServerLife {
   async #configure(partition: PartitionReplica): Promise<void> {
     const {setting} = this.external
     const value = ++setting.submitted
-    if (await this.#tolerating(() => partition.settings.configure({...partition.config, refresh_interval: value}))) {
+    if (await this.#tolerating(() => partition.settings.configure({refresh_interval: value}))) {
       setting.acknowledged = value
     }
   }
