@@ -4,7 +4,9 @@
  * Slots range from 0 to 2^32 - 1. A space's partitions divide them evenly in list order, so the owner of a slot is the
  * last partition whose lower bound does not exceed it.
  */
+
 import {Buffer} from 'node:buffer'
+import {firstAtLeast} from './first-at-least.js'
 import type {Partition} from './partition.js'
 
 const slotMax = 4_294_967_295
@@ -21,10 +23,14 @@ export function slotOf(documentId: string): number {
   }
   let tail = 0
   for (let offset = bytes.length - 1; offset >= blockBytes; offset--) tail = (tail << 8) | bytes.readUInt8(offset)
-  hash ^= scramble(tail) ^ bytes.length
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
-  return (hash ^ (hash >>> 16)) >>> 0
+  return avalanche(hash ^ scramble(tail) ^ bytes.length) >>> 0
+}
+
+/** The finaliser of MurmurHash3. Returns a signed 32-bit integer. */
+export function avalanche(value: number): number {
+  const first = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
+  const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35)
+  return second ^ (second >>> 16)
 }
 
 function scramble(block: number): number {
@@ -40,14 +46,7 @@ export function slotBounds(count: number): number[] {
 
 /** The index of the partition that owns `slot`, given the partitions' lower bounds in ascending order. */
 export function ownerOf(slot: number, lowerBounds: readonly number[]): number {
-  let low = 0
-  let high = lowerBounds.length - 1
-  while (low < high) {
-    const middle = (low + high + 1) >> 1
-    if ((lowerBounds[middle] ?? 0) <= slot) low = middle
-    else high = middle - 1
-  }
-  return low
+  return Math.max(0, firstAtLeast(lowerBounds, slot + 1) - 1)
 }
 
 /**

@@ -9,7 +9,9 @@
  * A miss reads a few adjacent slots, and a key only if a fingerprint is equal by chance. The key of a long text is its
  * SHA-256, so that an entry takes little memory whatever clients write.
  */
+
 import {createHash} from 'node:crypto'
+import {avalanche} from '../../entity/slot.js'
 import {assert} from '../../errors/assert.js'
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
@@ -45,9 +47,7 @@ function seek(text: string): typeof sought {
 function hashOf(key: string): number {
   let hash = 0x811c9dc5 | 0
   for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193)
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
-  return hash ^ (hash >>> 16)
+  return avalanche(hash)
 }
 
 function fingerprintOf(hash: number): number {

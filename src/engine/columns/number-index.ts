@@ -9,9 +9,10 @@
  *     range         ├──┼───────────────────────┼───┤
  *                  edge   before[4] − before[1]  edge
  */
+
+import {firstReached} from '../../entity/first-at-least.js'
 import {type Bitmap, emptyBitmap, hasRow} from '../bitmap.js'
 import type {Bound} from '../filter/bound.js'
-import {firstReached} from '../first-at-least.js'
 import {inSteps, itemsPerStep, type Steps} from '../runtime/steps.js'
 import type {ColumnNumbers} from './number-values.js'
 import {addListedRows} from './row-lists.js'

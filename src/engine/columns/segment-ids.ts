@@ -1,9 +1,10 @@
 /** The ids and docids of a segment. They are in memory, in the arrays that the file has, so opening only reads them. */
+
+import {firstAtLeast} from '../../entity/first-at-least.js'
 import {assert} from '../../errors/assert.js'
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
 import {damagedFile} from '../files/block-format.js'
-import {firstAtLeast} from '../first-at-least.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {narrowestArray, sectionOfItems} from './column-format.js'
 import type {DocumentRows} from './column-spec.js'

@@ -5,6 +5,7 @@
 
 import type {FieldValue, Filter, StoredDocument} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
+import {firstReached} from '../../entity/first-at-least.js'
 import {getOrMake} from '../../entity/maps.js'
 import {assert} from '../../errors/assert.js'
 import type {RowSet} from '../bitmap.js'
@@ -12,7 +13,6 @@ import {type ColumnSpec, defaultValueOf, type TextColumnSpec} from '../columns/c
 import {copyShared} from '../files/copy-shared.js'
 import {widened} from '../filter/bound.js'
 import {filteredValue} from '../filter/json-terms.js'
-import {firstReached} from '../first-at-least.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {TailTexts} from '../text/tail-texts.js'
 import {encodeVector, type StoredVectors, storedVectorBytes} from '../vectors/stored-vectors.js'

@@ -4,8 +4,9 @@
  * Counting a frequent word means reading all its postings, and under a load of updates each search sees other deletes. So
  * counts are kept, together with a log of the deleted rows, and a search looks up only those that were deleted since.
  */
+
+import {firstAtLeast} from '../../entity/first-at-least.js'
 import {fullBitmap, hasRow, type RowSet} from '../bitmap.js'
-import {firstAtLeast} from '../first-at-least.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {PostingBlock, type PostingList} from './posting-list.js'
 import {blockPostings} from './text-format.js'

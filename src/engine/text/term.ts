@@ -1,4 +1,4 @@
-import {firstAtLeast} from '../first-at-least.js'
+import {firstAtLeast} from '../../entity/first-at-least.js'
 import type {PostingList} from './posting-list.js'
 import {blockPostings} from './text-format.js'
 import type {WordWeight} from './text-score.js'

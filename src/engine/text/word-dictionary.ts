@@ -2,9 +2,10 @@
  * Writes and reads the sorted words of a text index with their postings: the sections `words` and `groups` of
  * `text-format.ts`. Only the first word of each group is in memory, so that finding a word costs one read at most.
  */
+
+import {firstReached} from '../../entity/first-at-least.js'
 import type {BlockFile} from '../files/block-file.js'
 import type {BlockFileWriter} from '../files/block-file-writer.js'
-import {firstReached} from '../first-at-least.js'
 import type {PostingList} from './posting-list.js'
 import {recentPostings} from './recent-postings.js'
 import {type EncodedPostings, type PostingsPlace, readPostings} from './stored-postings.js'

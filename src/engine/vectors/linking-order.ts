@@ -4,7 +4,9 @@
  * processor's cache. So the shuffled nodes are cut into rounds that grow, and each round is sorted by the nearest entry
  * (Amenta, Choi and Rote, 2003).
  */
+
 import {addTo} from '../../entity/maps.js'
+import {avalanche} from '../../entity/slot.js'
 import type {EngineRuntime, Task} from '../runtime/runtime.js'
 import {
   entriesIn,
@@ -65,7 +67,7 @@ export const shuffleTask: Task<GraphDraft, Slice> = {
       if (row % rowsPerPause === 0) await thread.pause()
       if (states[row] === rowStates.follower) continue
       // The inside-out form of the Fisher-Yates shuffle.
-      const place = hashOf(row) % (count + 1)
+      const place = (avalanche(row) >>> 0) % (count + 1)
       nodes[count++] = nodes[place] ?? 0
       nodes[place] = row
     }
@@ -89,13 +91,6 @@ function copyRows(rows: Uint32Array, target: Uint32Array, states: Uint8Array, st
     if (states[row] === state) target[count++] = row
   }
   return count
-}
-
-/** The finaliser of MurmurHash3. */
-function hashOf(value: number): number {
-  const first = Math.imul(value ^ (value >>> 16), 0x85ebca6b)
-  const second = Math.imul(first ^ (first >>> 13), 0xc2b2ae35)
-  return (second ^ (second >>> 16)) >>> 0
 }
 
 const startsTask: Task<LinkingSlice, void> = {
