@@ -36,3 +36,8 @@ export function tally<K>(items: Iterable<K>): Map<K, number> {
   for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1)
   return counts
 }
+
+/** As `includes`, but it narrows the text to the type of the names. */
+export function isOneOf<Name extends string>(names: readonly Name[], text: string): text is Name {
+  return (names as readonly string[]).includes(text)
+}

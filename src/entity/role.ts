@@ -71,14 +71,6 @@ export const builtInRoles: ReadonlyMap<string, Role> = new Map([
   }),
 ])
 
-export function isResource(name: string): name is Resource {
-  return (resources as readonly string[]).includes(name)
-}
-
-export function isPrivilege(name: string): name is Privilege {
-  return (privileges as readonly string[]).includes(name)
-}
-
 /** Whether the role's privilege for the resource covers the needed one. `root` covers everything. */
 export function allows(role: Role, resource: Resource, needed: 'ReadOnly' | 'WriteOnly'): boolean {
   if (role.name === rootRoleName) return true

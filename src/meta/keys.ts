@@ -1,7 +1,9 @@
 /** All keys of the metadata are built and parsed here (`docs/metadata.md`). */
+
 import {type BackupTaskKind, backupTaskKinds} from '../entity/backup.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../entity/ids.js'
 import {dbId, nodeId, partitionId, spaceId} from '../entity/ids.js'
+import {isOneOf} from '../entity/maps.js'
 
 export const sequences = ['node', 'space', 'db', 'partition'] as const
 export type SequenceName = (typeof sequences)[number]
@@ -151,7 +153,7 @@ export class Keys extends ClusterRoot {
     const [id, innerId] = [idIn(first), idIn(second)]
     switch (`${kind}:${rest.length}`) {
       case 'id:1':
-        return isSequence(first) ? {kind: 'sequence', sequence: first} : {kind: 'unknown'}
+        return isOneOf(sequences, first) ? {kind: 'sequence', sequence: first} : {kind: 'unknown'}
       case 'db:2':
         if (first === 'name') return {kind: 'dbId', name: second}
         if (innerId === null) return {kind: 'unknown'}
@@ -220,8 +222,4 @@ export class Keys extends ClusterRoot {
  */
 function idIn(part: string): number | null {
   return /^(?:0|[1-9]\d{0,14})$/.test(part) ? Number(part) : null
-}
-
-function isSequence(name: string): name is SequenceName {
-  return (sequences as readonly string[]).includes(name)
 }

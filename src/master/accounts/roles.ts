@@ -1,12 +1,13 @@
+import {isOneOf} from '../../entity/maps.js'
 import {nameFault} from '../../entity/names.js'
 import {
   builtInRoles,
-  isPrivilege,
-  isResource,
   type Privilege,
+  privileges,
   type Resource,
   type Role,
   type RoleLimits,
+  resources,
   rootRoleName,
   shownRole,
   storedRole,
@@ -105,12 +106,12 @@ function refuseReserved(name: string): void {
   if (name.toLowerCase() === rootRoleName) throw paramError(`role name can't be ${rootRoleName}`)
 }
 
-function checked(privileges: Readonly<Record<string, string>>): Readonly<Partial<Record<Resource, Privilege>>> {
-  for (const [resource, privilege] of Object.entries(privileges)) {
-    if (!isResource(resource)) throw paramError(`resource:[${resource}] is not known`)
-    if (!isPrivilege(privilege)) throw paramError(`privilege:[${privilege}] is not known`)
+function checked(given: Readonly<Record<string, string>>): Readonly<Partial<Record<Resource, Privilege>>> {
+  for (const [resource, privilege] of Object.entries(given)) {
+    if (!isOneOf(resources, resource)) throw paramError(`resource:[${resource}] is not known`)
+    if (!isOneOf(privileges, privilege)) throw paramError(`privilege:[${privilege}] is not known`)
   }
-  return privileges as Partial<Record<Resource, Privilege>>
+  return given as Partial<Record<Resource, Privilege>>
 }
 
 /** Throws PARAM_ERROR. */
