@@ -100,17 +100,15 @@ export function accepted(progress: Progress, index: number, keptFrom: number): v
 }
 
 /**
- * Records that the follower lacks the entry before the ones sent; the logs agree at most up to `agreed`. Returns false
- * if the reply belongs to an append that is not the last one, and therefore contains nothing new.
+ * Records that the follower lacks the entry before the ones sent; the logs agree at most up to `agreed`. A reply
+ * has no effect if it belongs to an append that is not the last one, and therefore contains nothing new.
  */
-export function rejected(progress: Progress, index: number, agreed: number): boolean {
+export function rejected(progress: Progress, index: number, agreed: number): void {
   if (progress.mode === 'replicate') {
-    if (index <= progress.match) return false
-    probe(progress)
-    return true
+    if (index > progress.match) probe(progress)
+    return
   }
-  if (progress.mode === 'snapshot' || progress.next - 1 !== index) return false
+  if (progress.mode === 'snapshot' || progress.next - 1 !== index) return
   progress.next = Math.max(Math.min(index, agreed + 1), progress.match + 1)
   progress.isPaused = false
-  return true
 }
