@@ -41,7 +41,8 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
         hint: sentence`example: vearchctl documents export ${shellWord(space)} --to ${space.replace(/^.*\//, '')}.jsonl`,
       })
     }
-    const {calls, schema} = await this.open(space)
+    const opened = await this.open(space)
+    const {schema} = opened
     const {filters} = await this.selection(schema, {filter: this.flags.filter})
     const line = new TransferLine(this.env.clock)
     const {limit} = this.globals
@@ -59,7 +60,7 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
         }),
     }
     try {
-      const row = await this.session.withoutDefaultTimeout(() => exportFile(this.session, calls, schema, options))
+      const row = await this.session.withoutDefaultTimeout(() => exportFile(this.session, opened, options))
       return shownRows([row], exportView)
     } finally {
       line.end()

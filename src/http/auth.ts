@@ -52,7 +52,7 @@ export class Authenticator {
     private readonly env: Pick<Env, 'clock' | 'log' | 'random'>,
     private readonly keyUses?: KeyUses,
   ) {
-    this.#checks = new PasswordChecks(hasher, env.clock, env.random)
+    this.#checks = new PasswordChecks(hasher, env)
     this.#failures = new FailedLogins(env)
   }
 

@@ -8,8 +8,7 @@
  * - Requests with the same password share one hash, also if it is wrong.
  */
 import {createHmac} from 'node:crypto'
-import type {Clock} from '../env/clock.js'
-import type {Random} from '../env/random.js'
+import type {Env} from '../env/env.js'
 import {errorCodes} from '../errors/codes.js'
 import type {PasswordHasher} from '../master/accounts/password.js'
 import {HttpFault} from './envelope.js'
@@ -61,10 +60,9 @@ export class PasswordChecks {
 
   constructor(
     private readonly hasher: Pick<PasswordHasher, 'verify' | 'recall'>,
-    private readonly clock: Clock,
-    random: Random,
+    private readonly env: Pick<Env, 'clock' | 'random'>,
   ) {
-    this.#digestKey = random.bytes(32)
+    this.#digestKey = env.random.bytes(32)
   }
 
   /** Throws a fault with status 503 if the password has waited too long, or too many others came after it. */
@@ -101,7 +99,7 @@ export class PasswordChecks {
       reject = onError
     }).finally(() => this.#open.delete(digest))
     const source = `${client} ${user}`
-    const sinceMs = this.clock.nowMs()
+    const sinceMs = this.env.clock.nowMs()
     const check = {digest, password, stored, source, sinceMs, isRepeated: false, verdict, resolve, reject}
     this.#open.set(digest, check)
     return check
@@ -111,7 +109,7 @@ export class PasswordChecks {
     this.#isWorking = true
     for (let check = this.#next(); check !== null; check = this.#next()) {
       this.#waiting.delete(check)
-      if (!(await this.#hash(check))) await new Promise<void>((resolve) => this.clock.after(pauseMs, resolve))
+      if (!(await this.#hash(check))) await new Promise<void>((resolve) => this.env.clock.after(pauseMs, resolve))
     }
     this.#wrongBySource.clear()
     this.#isWorking = false
@@ -120,7 +118,7 @@ export class PasswordChecks {
   /** Of the source with the fewest wrong passwords: a repeated one, else the first recent one, else the newest. */
   #next(): Check | null {
     this.#dropOldest()
-    const nowMs = this.clock.nowMs()
+    const nowMs = this.env.clock.nowMs()
     const wrong = ({source}: Check) => this.#wrongBySource.get(source) ?? 0
     let best: Check | null = null
     for (const check of this.#waiting) {
@@ -133,7 +131,7 @@ export class PasswordChecks {
 
   #dropOldest(): void {
     for (const check of this.#waiting) {
-      if (this.#waiting.size <= entriesMax && this.clock.nowMs() - check.sinceMs <= waitMsMax) return
+      if (this.#waiting.size <= entriesMax && this.env.clock.nowMs() - check.sinceMs <= waitMsMax) return
       this.#waiting.delete(check)
       check.reject(
         new HttpFault(503, errorCodes.SERVICE_UNAVAILABLE.code, 'too many logins at the same time; try again'),

@@ -151,8 +151,8 @@ export class Master {
     this.dependencies = dependencies
     this.hasher = new PasswordHasher(random)
     this.accounts = new StoreAccounts(repository)
-    this.background = new Background(clock, log)
-    this.#session = new MasterSession(repository, clock, log)
+    this.background = new Background(dependencies)
+    this.#session = new MasterSession(repository, dependencies)
     const removal = new SpaceRemoval(dependencies, this.background)
     this.deletions = new Deletions(dependencies, removal, config.ps.delete_grace_time)
     this.aliases = new Aliases(dependencies)
@@ -186,7 +186,7 @@ export class Master {
       isAutomatic: config.global.auto_recover_ps,
       afterSeconds,
     })
-    this.#taskSession = new MasterSession(repository, clock, log, taskTtlSeconds)
+    this.#taskSession = new MasterSession(repository, dependencies, taskTtlSeconds)
     const tasks = new BackupTasks(dependencies, this.#taskSession, this.background)
     this.reconciler = new Reconciler(dependencies, [this.#session, this.#taskSession], removal)
     const cluster = config.global.name

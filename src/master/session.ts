@@ -5,8 +5,7 @@
  * A claim is a lock key in Vearch's format whose value names the work. The claim alone guards nothing: the transaction that
  * completes the work compares it.
  */
-import type {Clock} from '../env/clock.js'
-import type {Log} from '../env/log.js'
+import type {Env} from '../env/env.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {MetaRepository} from '../meta/repository.js'
 import type {CallOptions, LeaseId} from '../meta/store.js'
@@ -35,8 +34,7 @@ export class MasterSession {
 
   constructor(
     private readonly repository: MetaRepository,
-    private readonly clock: Clock,
-    private readonly log: Log,
+    private readonly env: Pick<Env, 'clock' | 'log'>,
     private readonly ttlSeconds = ttlSecondsDefault,
   ) {}
 
@@ -75,7 +73,7 @@ export class MasterSession {
     // If another call has replaced it meanwhile, keys may depend on that lease already.
     if (this.#lease !== known) return
     this.#lease = id
-    this.log.warn('master.session.renewed', {reason: 'the lease had expired'})
+    this.env.log.warn('master.session.renewed', {reason: 'the lease had expired'})
   }
 
   claim(): Claim {
@@ -99,14 +97,14 @@ export class MasterSession {
     const {signal} = this.#stopping
     const periodMs = (this.ttlSeconds * 1_000) / renewalsPerTtl
     for (;;) {
-      await this.clock.sleep(this.isCutOff ? retryMs : periodMs, signal).catch(() => {})
+      await this.env.clock.sleep(this.isCutOff ? retryMs : periodMs, signal).catch(() => {})
       if (signal.aborted) return
       try {
         await this.renew({signal})
         this.isCutOff = false
       } catch (thrown) {
         if (signal.aborted) return
-        this.log.warn('master.session.unreachable', {error: toCodedError(thrown).message})
+        this.env.log.warn('master.session.unreachable', {error: toCodedError(thrown).message})
         this.isCutOff = true
       }
     }

@@ -103,7 +103,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
   }
   const options = {...given, onStep, env: {...given.env, log: waits.reading(given.env.log)}}
   const {config, env, roles, masterName, environment, process, servers = 1} = options
-  const stack = new StartStack(env.clock, env.log, onStep)
+  const stack = new StartStack(env, onStep)
   let fail: (error: CodedError) => void = () => {}
   const failed = new Promise<CodedError>((resolve) => {
     fail = resolve

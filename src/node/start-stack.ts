@@ -1,5 +1,4 @@
-import type {Clock} from '../env/clock.js'
-import type {Log} from '../env/log.js'
+import type {Env} from '../env/env.js'
 import type {StartStep} from '../ps/partition-server.js'
 
 /** One step of a node's start, which is reported when it is complete. */
@@ -19,8 +18,7 @@ export class StartStack {
   readonly #stopping = new AbortController()
 
   constructor(
-    private readonly clock: Clock,
-    private readonly log: Log,
+    private readonly env: Pick<Env, 'clock' | 'log'>,
     private readonly onStep: (step: NodeStep) => void,
   ) {}
 
@@ -32,10 +30,10 @@ export class StartStack {
   /** Starts a part. A part that fails to start is stopped as well, because it may have opened something. */
   async begin(role: string, step: string, part: {start(): Promise<string>; stop(): Promise<void>}): Promise<void> {
     this.signal.throwIfAborted()
-    const startedAtMs = this.clock.nowMs()
+    const startedAtMs = this.env.clock.nowMs()
     this.#parts.push({name: `${role} ${step}`, stop: () => part.stop()})
     const detail = await part.start()
-    this.onStep({role, step, ms: Math.round(this.clock.nowMs() - startedAtMs), detail})
+    this.onStep({role, step, ms: Math.round(this.env.clock.nowMs() - startedAtMs), detail})
   }
 
   /** Adds a part that is started already. */
@@ -55,7 +53,7 @@ export class StartStack {
       try {
         await part.stop()
       } catch (thrown) {
-        this.log.error('node.stop.failed', {part: part.name, error: thrown})
+        this.env.log.error('node.stop.failed', {part: part.name, error: thrown})
       }
     }
   }

@@ -4,7 +4,7 @@ import {silentLog} from '../../src/env/log.js'
 import {StartStack} from '../../src/node/start-stack.js'
 
 test('the parts of a group stop at the same time, after later parts and before earlier ones', async () => {
-  const stack = new StartStack(systemClock, silentLog, () => {})
+  const stack = new StartStack({clock: systemClock, log: silentLog}, () => {})
   const events: string[] = []
   const push = (name: string) =>
     stack.push(name, async () => {

@@ -581,7 +581,10 @@ describe('an open partition', () => {
   it('deletes the documents that match a filter', async () => {
     const node = await nodeWith(10)
     const filter = {operator: 'AND', conditions: [{field: 'n', operator: '>=', value: 7}]} as const
-    expect(await node.partitions.get(one).writes.deleteByFilter(filter, 2)).toEqual({deleted: ['d7', 'd8'], more: true})
+    expect(await node.partitions.get(one).writes.deleteByFilter({partitionId: one, filter, limit: 2})).toEqual({
+      deleted: ['d7', 'd8'],
+      more: true,
+    })
     expect(await node.ids()).toEqual([...named(0, 7), 'd9'])
   })
 

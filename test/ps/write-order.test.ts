@@ -34,7 +34,7 @@ async function stored(): Promise<string[]> {
 }
 
 const ofTenant = {
-  delete: async () => (await writes().deleteByFilter(filter, 10)).deleted.length,
+  delete: async () => (await writes().deleteByFilter({...at, filter, limit: 10})).deleted.length,
   update: async () => {
     const changes = encodeDocuments([part('any', {n: 1, s: 'mine'})])
     return (await writes().updateByFilter({...at, filter, from: 0, to: null, changes})).updated
@@ -67,6 +67,9 @@ test('of two tenants that create the same id, the second is refused', async () =
 
 test('a delete checks more ids again than one read of the engine takes', async () => {
   await upsert(...Array.from({length: 10_500}, (_, n) => whole(`d${n}`, 1)))
-  const [, {deleted}] = await Promise.all([upsert(whole('a', 2)), writes().deleteByFilter(filter, 20_000)])
+  const [, {deleted}] = await Promise.all([
+    upsert(whole('a', 2)),
+    writes().deleteByFilter({...at, filter, limit: 20_000}),
+  ])
   expect([deleted.length, await stored()]).toEqual([10_501, ['a 2 s2']])
 })

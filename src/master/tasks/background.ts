@@ -1,5 +1,4 @@
-import type {Clock} from '../../env/clock.js'
-import type {Log} from '../../env/log.js'
+import type {Env} from '../../env/env.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {type Call, ownCall} from '../dependencies.js'
@@ -9,10 +8,7 @@ export class Background {
   readonly #running = new Set<Promise<void>>()
   readonly #stopping = new AbortController()
 
-  constructor(
-    private readonly clock: Clock,
-    private readonly log: Log,
-  ) {}
+  constructor(private readonly env: Pick<Env, 'clock' | 'log'>) {}
 
   run(what: string, timeoutMs: number, work: (call: Call) => Promise<void>): void {
     const running = this.#run(what, timeoutMs, work).finally(() => this.#running.delete(running))
@@ -26,19 +22,19 @@ export class Background {
 
   /** Waits up to `graceMs` for running work, then aborts it. Idempotent. */
   async stop(graceMs: number): Promise<void> {
-    const timer = this.clock.after(graceMs, () => this.#stopping.abort())
+    const timer = this.env.clock.after(graceMs, () => this.#stopping.abort())
     await this.idle()
     timer.cancel()
   }
 
   async #run(what: string, timeoutMs: number, work: (call: Call) => Promise<void>): Promise<void> {
-    const {clock} = this
+    const {clock, log} = this.env
     try {
       await withTimeout({clock, signal: this.#stopping.signal}, timeoutMs, (end) =>
         work(ownCall(clock, end, timeoutMs)),
       )
     } catch (thrown) {
-      this.log.warn('master.background.failed', {what, error: toCodedError(thrown).message})
+      log.warn('master.background.failed', {what, error: toCodedError(thrown).message})
     }
   }
 }

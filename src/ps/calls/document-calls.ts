@@ -88,9 +88,7 @@ export class DocumentCalls {
         return write(request, signal, running, (writes) => writes.updateByFilter(request))
       }),
       deleteByFilter: this.calls.record('deleteByFilter', 'write', (request, signal, running) =>
-        write(request, signal, running, (writes) =>
-          writes.deleteByFilter(request.filter, request.limit, request.bytesMax),
-        ),
+        write(request, signal, running, (writes) => writes.deleteByFilter(request)),
       ),
     }
   }

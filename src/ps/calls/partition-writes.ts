@@ -108,11 +108,8 @@ export class PartitionWrites {
    * The leader finds the ids first and then proposes them, so that the log entry has the same effect on every replica.
    * `more` says whether the filter matched further documents.
    */
-  async deleteByFilter(
-    filter: Filter,
-    limit: number,
-    bytesMax?: number,
-  ): Promise<{deleted: readonly string[]; more: boolean}> {
+  async deleteByFilter(request: PsRequest<'deleteByFilter'>): Promise<{deleted: readonly string[]; more: boolean}> {
+    const {filter, limit, bytesMax} = request
     const {reads, index} = await this.#currentReads()
     const found = await reads.query({filter, offset: 0, limit: limit + 1, bytesMax, projection: onlyIds})
     const deleted = await this.#writeMatching(found.slice(0, limit), filter, index, (ids, propose) =>

@@ -18,11 +18,11 @@ import type {EncodedColumn, FileEncoder} from '../../../formats/encoder.js'
 import {closer} from '../../../formats/file-bytes.js'
 import {type EncodedFile, fileEncoder, hasFormulaGuard} from '../../../formats/file-encoder.js'
 import {VectorEncoder} from '../../../formats/vector-encoder.js'
-import type {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 import {requireNewFile} from '../../session/text-file.js'
 import {documentPage} from './document-pages.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
+import type {OpenSpace} from './open-space.js'
 import type {DocumentPage, DocumentRecord, Selection} from './read-documents.js'
 import {readTransferState, saveTransferState, transferStatePath} from './transfer-state.js'
 
@@ -64,12 +64,8 @@ const finalErrors = ['USAGE', 'PARAM_ERROR', 'GUARD_FAILED']
 const passingErrors = ['CANCELED', 'SERVICE_UNAVAILABLE', 'TIMEOUT', 'INTERNAL_ERROR']
 
 /** Errors: GUARD_FAILED, USAGE; SERVICE_UNAVAILABLE and CANCELED, after which the export can be resumed. */
-export async function exportFile(
-  session: Session,
-  calls: MasterCalls,
-  schema: DocumentSchema,
-  options: ExportOptions,
-): Promise<ExportRow> {
+export async function exportFile(session: Session, opened: OpenSpace, options: ExportOptions): Promise<ExportRow> {
+  const {calls, schema} = opened
   const {env} = session
   const {path, vectorsPath, filters} = options
   if (/^-$|\.(?:zst|bz2|xz|zip)$/i.test(path))
