@@ -23,8 +23,9 @@ export function passTick(core: Core): void {
 function timeOut(core: Core): void {
   const {log, config, electionElapsed, electionTimeout} = core
   const isApplying = log.applied < log.commit
-  if (isApplying && electionElapsed < electionTimeout + deferredTimeouts * config.electionTicks) core.leader = null
-  else campaign(core)
+  // Also a learner, which never campaigns, must stop naming a leader that is gone.
+  core.leader = null
+  if (!isApplying || electionElapsed >= electionTimeout + deferredTimeouts * config.electionTicks) campaign(core)
 }
 
 function tickLeader(core: Core): void {

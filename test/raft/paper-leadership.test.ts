@@ -1,7 +1,7 @@
 /** Which proposals, changes, transfers and reads a node accepts (thesis §3.10, §4, §6.2, §6.4). */
 import {describe, expect, test} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
-import type {MembershipChange} from '../../src/raft/membership.js'
+import {type MembershipChange, membershipOf} from '../../src/raft/membership.js'
 import type {RaftRole} from '../../src/raft/ready.js'
 import {Core} from './network/core.js'
 
@@ -245,4 +245,13 @@ test('a member stays reachable across a quorum check for one heartbeat, unless i
   expect(reachableAfter(10)).toEqual([2])
   expect(core.raft.status().members.map(({isActive}) => isActive)).toEqual([false, false])
   expect(reachableAfter(5)).toEqual([])
+})
+
+test('a learner forgets a leader that it has not heard for an election timeout, and does not campaign', () => {
+  const core = new Core({membership: membershipOf([nodeId(2)], [nodeId(1)]), config: {electionTicks: 10}})
+  core.step({type: 'heartbeat', term: 1, commit: 0, round: 0}).run()
+  expect(core.raft.state.leader).toBe(2)
+  for (let tick = 0; tick < 10; tick++) core.raft.tick()
+  expect(core.run()).toEqual([])
+  expect(core.raft.state).toMatchObject({role: 'follower', leader: null})
 })
