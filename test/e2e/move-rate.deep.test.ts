@@ -56,18 +56,24 @@ it('a replica move with --rate takes at least the time that its bytes need at th
     })
   }
   const move = ['partitions', 'move', '1', '--from', String(from), '--to', String(3 - from)]
-  await pausedAtTheDeadline([...move, '--rate', '5KB'])
+  const plan = await pausedAtTheDeadline([...move, '--rate', '5KB'])
   const moved = await runJson([...move, '--wait', '--rate', '4MB', '-y', '--conf', cluster.conf])
   expect([moved.code, moved.body.error]).toEqual([0, undefined])
   const one = (await fetched()).find((each) => each.bytesPerSecond === bytesPerSecond)
   expect(one?.ms).toBeGreaterThan(((one?.bytes ?? 0) / bytesPerSecond - 1) * 1_000)
+
+  // The first plan has no say in a later change of its partition.
+  const back = {partition_ids: [1], from: 3 - from, to: from, bytes_per_second: 5_000, wait: false}
+  await cluster.ask('POST', '/partitions/move_replica', back)
+  await cancelPlan(plan)
+  expect(await changeState()).toBe('running')
 })
 
 /**
  * Starts a move that would take a minute. It reports what it waits for. It is interrupted, then resumed until a
- * deadline, and finally cancelled.
+ * deadline, and finally cancelled. Returns the id of its plan.
  */
-async function pausedAtTheDeadline(move: readonly string[]): Promise<void> {
+async function pausedAtTheDeadline(move: readonly string[]): Promise<string> {
   const begun = await runCli([...move, '-y', '--conf', cluster.conf], {
     onStart: (child) => {
       let output = ''
@@ -87,9 +93,16 @@ async function pausedAtTheDeadline(move: readonly string[]): Promise<void> {
   const late = await runCli(['plan', 'resume', plan, '-y', '--deadline', '1s', '--conf', cluster.conf])
   expect([late.code, late.stderr]).toEqual([8, expect.stringContaining('still running at the deadline')])
   expect(late.stderr).toContain(`vearchctl plan resume ${plan}`)
+  await cancelPlan(plan)
+  await until('the move is cancelled', async () => (await changeState()) === 'cancelled')
+  return plan
+}
+
+async function cancelPlan(plan: string): Promise<void> {
   expect((await runCli(['plan', 'cancel', plan, '--conf', cluster.conf])).code).toBe(0)
-  await until('the move is cancelled', async () => {
-    const record = await runJson(['meta', 'get', 'replica_change/1', '--conf', cluster.conf])
-    return (record.body.data?.[0]?.value as {state?: string} | undefined)?.state === 'cancelled'
-  })
+}
+
+async function changeState(): Promise<string | undefined> {
+  const record = await runJson(['meta', 'get', 'replica_change/1', '--conf', cluster.conf])
+  return (record.body.data?.[0]?.value as {state?: string} | undefined)?.state
 }

@@ -189,7 +189,7 @@ async function executorOf(
 
 /**
  * Cancels a plan. A process that applies it stops before the next step. If masters have begun the current step, they
- * are asked to cancel it, which may be too late.
+ * are asked to cancel it, which may be too late. Another change of the same partition is left alone.
  */
 export async function cancelPlan(session: Session, writer: GuardedWriter, history: PlanHistory): Promise<PlanHistory> {
   const {plan, done, state} = history
@@ -201,7 +201,7 @@ export async function cancelPlan(session: Session, writer: GuardedWriter, histor
       session.warn(
         sentence`partition ${partition} may have one replica too many: vearchctl partitions show ${partition}`,
       )
-  } else if (partition !== null) {
+  } else if (partition !== null && current !== undefined && (await changeUnderWay(session, current)) !== null) {
     const path = `/schedule/replica_changes/${partition}`
     const masters = await session.masters()
     await writer.request({action: `plan cancel ${plan.id}`, request: `DELETE ${path}`}, () =>
