@@ -20,7 +20,7 @@ export function engineStatus(
     documents: sum(({liveCount}) => liveCount),
     indexed,
     indexStatus: isBuilding ? 1 : indexed > 0 ? 2 : 0,
-    indexes: indexStates(space, isBuilding || isOutdated, fault),
+    indexes: indexStates(space, (isBuilding && !needsNoBuild) || isOutdated, fault),
     bytesOnDisk: sum(({bytes}) => bytes),
     isOutdated,
   }
