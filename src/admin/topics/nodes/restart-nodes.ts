@@ -200,7 +200,7 @@ export async function restartNodes(
     throw new CodedError('NOT_YET', detail, {outcome: 'unknown', hint})
   }
   for (const group of groups) {
-    if (rows.length > 0) await refuseLoss(session, group, forced)
+    await refuseLoss(session, group, forced)
     // All restarts of the group must end before a failure is reported.
     for (const end of await Promise.allSettled(group.map((each) => restart(each, rows.length)))) {
       if (end.status === 'rejected') throw end.reason
