@@ -159,6 +159,8 @@ export const commandsChinese = {
   'plan {} does not exist in {}': '{1} 中没有计划 {0}',
   'the cluster has changed since plan {} was made: {}': '计划 {0} 制定之后集群已变化：{1}',
   'nothing was done; make a new plan: vearchctl {}': '未执行任何步骤；请重新制定计划：vearchctl {0}',
+  'step {} of {} was begun and may be done; make a new plan: vearchctl {}':
+    '第 {0}/{1} 步已开始，可能已完成；请重新制定计划：vearchctl {2}',
   'only {} of {} steps were done; make a new plan: vearchctl {}': '只执行了 {0}/{1} 步；请重新制定计划：vearchctl {2}',
   'a new critical problem appeared: {}': '出现了新的严重问题：{0}',
   'cancelled after {} of {} steps': '在完成 {0}/{1} 步后取消',

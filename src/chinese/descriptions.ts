@@ -116,8 +116,8 @@ export const descriptionsChinese = {
     '每个更改的字段一行；使用 --json 或 -o jsonl 时每行一个 JSON 对象。--from 从较早的更改开始，可追溯到 etcd 中尚存的最早历史。运行到被中断或达到 --timeout 为止。',
   'New spaces, recovery, rebalancing and moves skip the server until you run vearchctl node uncordon. Requires vearchctl masters; original Vearch masters do not support it.':
     '在运行 vearchctl node uncordon 之前，新空间、恢复、再平衡和移动都会跳过该服务器。需要 vearchctl 的 master；原版 Vearch 的 master 不支持。',
-  'Each replica is first copied to another server and removed only when the copy is up to date. At the end the failure record of the server is deleted, if there is one. Then stop the server.':
-    '每个副本先复制到另一台服务器，副本跟上之后才移除。最后删除该服务器的故障记录（如有）。之后请停止服务器。',
+  'Cordon the server first, or it can get replicas again: vearchctl node cordon. Each replica is first copied to another server and removed only when the copy is up to date. At the end the failure record of the server is deleted, if there is one. Then stop the server.':
+    '请先运行 vearchctl node cordon，否则该服务器可能再次得到副本。每个副本先复制到另一台服务器，副本跟上之后才移除。最后删除该服务器的故障记录（如有）。之后请停止服务器。',
   'A new replica that cannot vote yet is removed again. One that can vote stays, and its move ends. To cancel the plan itself, run vearchctl plan cancel.':
     '尚无投票权的新副本会被移除；已有投票权的保留，其移动到此结束。要取消计划本身，请运行 vearchctl plan cancel。',
   'An empty list means that the server is empty. STATE stays: this replica is not being moved.':

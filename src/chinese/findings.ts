@@ -280,8 +280,8 @@ export const findingsChinese = {
   'it is not running, and another program listens at its address ({detail}): end that or change api_port, then start the master':
     '它没有运行，其地址被另一个程序占用（{detail}）：请结束该程序或修改 api_port，然后启动 master',
   'replicas of a partition are changing': '分区的副本正在变更',
-  'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read.':
-    '某个 master 正在移动、添加或移除副本，例如执行 `vearchctl partitions move`。完成之前，记录、raft 组和服务器列出的副本不同，这不是故障。该分区可以读写。',
+  'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read. A change to a server that is down waits until that returns, or until it is cancelled.':
+    '某个 master 正在移动、添加或移除副本，例如执行 `vearchctl partitions move`。完成之前，记录、raft 组和服务器列出的副本不同，这不是故障。该分区可以读写。如果目标服务器已宕机，变更会一直等待，直到它恢复或变更被取消。',
   'is moving from node {from} to node {to}[; it waits for {waits}]':
     '正在从节点 {from} 移到节点 {to}[；正在等待 {waits}]',
   'gets a replica on node {to}[; it waits for {waits}]': '正在节点 {to} 上添加副本[；正在等待 {waits}]',

@@ -39,8 +39,8 @@ export const plansChinese = {
     '分区 {partition} 没有主副本，无法变更其副本：vearchctl why partition {partition}',
   'partition {partition}: no other replica is up that could become leader':
     '分区 {partition}：没有其他在线的副本可以成为主副本',
-  'partition {partition}: its replicas are being changed; repeat this afterwards':
-    '分区 {partition}：其副本正在变更；请在结束后重试',
+  'partition {partition}: its replicas are being changed; repeat this afterwards, or after vearchctl tasks cancel move:{partition}':
+    '分区 {partition}：其副本正在变更；请在结束后重试，或先运行 vearchctl tasks cancel move:{partition}',
   'partition {}: it is still being filled; repeat this afterwards': '分区 {0}：仍在填充数据；请在结束后重试',
   'someone else has changed the space since the plan was shown': '显示计划之后，其他人更改了该空间',
   'partitions {} do not have {} replicas': '分区 {0} 的副本数不是 {1}',

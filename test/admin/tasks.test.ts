@@ -33,6 +33,14 @@ test('a replica that has not begun to build an index is not counted as done', ()
   expect(progress?.done).toBe((progress?.of ?? 0) - 2)
 })
 
+test('a change of partitions names those that have no leader', () => {
+  const cluster = new ClusterFixture()
+  cluster.beginSplit([11, 12])
+  expect(listTasks(cluster.snapshot())).toMatchObject([{kind: 'split', waitsFor: null}])
+  for (const node of [1, 2, 3]) cluster.raft(node, 12, {Leader: 0, State: 'StateCandidate'})
+  expect(listTasks(cluster.snapshot())).toMatchObject([{kind: 'split', waitsFor: 'a leader of partition 12'}])
+})
+
 test('a backup whose master has died is not listed', () => {
   const cluster = new ClusterFixture()
   cluster.records.set(keys.backupTask('backup', 'web', 'img'), {status: 'running', claim: keys.lock('backup/1-1')})

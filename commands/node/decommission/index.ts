@@ -7,7 +7,7 @@ import {nodeId} from '../../../src/entity/ids.js'
 export default class NodeDecommission extends PlanCommand<typeof NodeDecommission> {
   static override summary = 'Move all replicas off a server that you want to remove for good.'
   static override description =
-    'Each replica is first copied to another server and removed only when the copy is up to date. At the end the failure record of the server is deleted, if there is one. Then stop the server.'
+    'Cordon the server first, or it can get replicas again: vearchctl node cordon. Each replica is first copied to another server and removed only when the copy is up to date. At the end the failure record of the server is deleted, if there is one. Then stop the server.'
   static override examples = [
     '<%= config.bin %> node decommission 4 --dry-run',
     '<%= config.bin %> node decommission 4 --to 7 --yes',

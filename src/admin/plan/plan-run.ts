@@ -126,10 +126,12 @@ export function firstCondition(history: PlanHistory): number {
 }
 
 /** `changes` describes the preconditions that do not hold any more. */
-export function stalePlan({plan, done}: PlanHistory, changes: readonly string[]): CodedError {
+export function stalePlan(history: PlanHistory, changes: readonly string[]): CodedError {
+  const {plan, done} = history
   const detail = sentence`the cluster has changed since plan ${plan.id} was made: ${changes.join('; ')}`
-  const hint =
-    done === 0
+  const hint = hasBegunNext(history)
+    ? sentence`step ${done + 1} of ${plan.steps.length} was begun and may be done; make a new plan: vearchctl ${plan.action}`
+    : done === 0
       ? sentence`nothing was done; make a new plan: vearchctl ${plan.action}`
       : sentence`only ${done} of ${plan.steps.length} steps were done; make a new plan: vearchctl ${plan.action}`
   return new CodedError('GUARD_FAILED', detail, {hint})

@@ -32,7 +32,8 @@ export const blockedBy = texts({
     'partition {partition}: no server can take the replica of node {node} (pool, rack or zone rules, or every server has one already)',
   'plan.blocked.noLeader':
     'partition {partition} has no leader, so its replicas cannot be changed: vearchctl why partition {partition}',
-  'plan.blocked.changing': 'partition {partition}: its replicas are being changed; repeat this afterwards',
+  'plan.blocked.changing':
+    'partition {partition}: its replicas are being changed; repeat this afterwards, or after vearchctl tasks cancel move:{partition}',
   'plan.blocked.noHeir': 'partition {partition}: no other replica is up that could become leader',
   'plan.blocked.refused': 'partition {partition}: {reason}',
   'plan.blocked.finding': '{code} {subject}: {reason}',

@@ -40,7 +40,7 @@ export function changeFault(wanted: WantedChange, observed: ObservedReplicas): C
   if (known !== null && isUnderWay(known)) {
     return refused(
       `${of}: a replica change is already running (${known.reason}, ${known.step}); ` +
-        `wait for it, or cancel it with DELETE /schedule/replica_changes/${partition}`,
+        `wait for it, or cancel it with DELETE /schedule/replica_changes/${partition} (vearchctl tasks cancel move:${partition})`,
     )
   }
   if (voters === null) {

@@ -243,3 +243,13 @@ test('the JUnit output is well-formed, with a failure for each finding and a ski
 test('subjects are printed as users type them', () => {
   expect(diagnose(fixture(faulty)).findings.map(({subject}) => subjectText(subject))).toContain('partition 1')
 })
+
+test('a move to a server that is down is a warning, which says how to cancel it', () => {
+  const move: Change = (cluster) => cluster.beginMove(1, {from: 3, to: 4})
+  const finding = (...changes: Change[]) => diagnose(fixture(...changes)).findings.find(({code}) => code === 'VC141')
+  expect(finding(move)).toMatchObject({severity: 'note'})
+  expect(finding(move, (cluster) => cluster.fail(4))).toMatchObject({
+    severity: 'warning',
+    next: 'vearchctl tasks cancel move:1',
+  })
+})

@@ -8,7 +8,7 @@ import {openSteps} from '../../../src/admin/plan/apply-plan.js'
 import {planDrain, planRecover} from '../../../src/admin/plan/node-plans.js'
 import {type Plan, planOf} from '../../../src/admin/plan/plan.js'
 import {PlanJournal} from '../../../src/admin/plan/plan-journal.js'
-import {type RunParts, type RunResult, runPlan, type StepProgress} from '../../../src/admin/plan/plan-run.js'
+import {type RunParts, type RunResult, runPlan, type StepProgress, stalePlan} from '../../../src/admin/plan/plan-run.js'
 import {planRepair} from '../../../src/admin/plan/repair.js'
 import {type ClusterSnapshot, clusterSnapshot} from '../../../src/admin/snapshot/cluster-snapshot.js'
 import {planText} from '../../../src/cli/views/step-view.js'
@@ -81,6 +81,16 @@ test('a plan that has already been applied does nothing', async () => {
   const again = await run.apply(drain())
   expect(again.state).toBe('applied')
   expect(run.executor.taken).toEqual(['moveReplica 1', 'moveReplica 2'])
+})
+
+test('a stale plan whose first step was begun does not claim that nothing was done', async () => {
+  const journal = new PlanJournal(new SimDisk(new SeededRandom(1)), directory)
+  const plan = drain()
+  await journal.keep(plan)
+  const hint = async () => stalePlan(await journal.read(plan.id), ['a record']).hint
+  expect(await hint()).toMatch(/^nothing was done/)
+  await journal.record(plan.id, {at: new Date(nowMs).toISOString(), event: 'begun', step: 0})
+  expect(await hint()).toMatch(/^step 1 of 2 was begun and may be done/)
 })
 
 test('a plan is refused before its first step if the cluster has changed since it was made', async () => {

@@ -1,4 +1,5 @@
 import {texts} from '../../messages/message.js'
+import {votingReplicas} from '../../snapshot/observed-partition.js'
 import {doctorCheck, keyEvidence, ofPartition} from '../finding.js'
 
 const say = texts({
@@ -13,9 +14,10 @@ export const vc141 = doctorCheck({
   severity: 'note',
   title: 'replicas of a partition are changing',
   explanation:
-    'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read.',
+    'A master is moving, adding or removing a replica, for example for `vearchctl partitions move`. Until it has finished, the records, the raft group and the servers list different replicas, which is no fault. The partition can be written and read. A change to a server that is down waits until that returns, or until it is cancelled.',
   *check({partitions, metadata}) {
-    for (const {id, change} of partitions.values()) {
+    for (const observed of partitions.values()) {
+      const {id, change} = observed
       if (change === null) continue
       const {add: to = null, remove: from = null, step, waits_for: waits = ''} = change
       const message =
@@ -24,11 +26,14 @@ export const vc141 = doctorCheck({
           : to === null
             ? say('VC141.remove', {from, waits})
             : say('VC141', {from, to, waits})
+      const isTargetDown = to !== null && !metadata.servers.has(to) && !votingReplicas(observed).includes(to)
+      const isStuck = isTargetDown && change.state === 'running'
       yield {
+        severity: isStuck ? 'warning' : 'note',
         subject: ofPartition(id),
         message,
         evidence: [keyEvidence({metadata}, metadata.keys.replicaChange(id), {add: to, remove: from, step})],
-        next: `vearchctl partitions show ${id}`,
+        next: isStuck ? `vearchctl tasks cancel move:${id}` : `vearchctl partitions show ${id}`,
       }
     }
   },

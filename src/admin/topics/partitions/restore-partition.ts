@@ -9,6 +9,7 @@ import {stringifyJson} from '../../../entity/json.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import {damagedLog, type PartitionInfo} from '../../../entity/report.js'
 import {type Sentence, sentence} from '../../../entity/sentence.js'
+import {shellCommand} from '../../../entity/shell-word.js'
 import {identityOf, type Space} from '../../../entity/space.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
@@ -17,11 +18,12 @@ import {Candidates} from '../../diagnosis/placement/candidates.js'
 import {awaitsRestart} from '../../diagnosis/remedies/replica-commands.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import {withPlacement} from '../../plan/placements.js'
+import {isBeingFilled} from '../../plan/plan-draft.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {type ClusterSnapshot, isAlive, isUnreachable} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, isAlive, isUnreachable, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {
   hasLostMajority,
@@ -109,9 +111,14 @@ export async function preparePartitionRestore(
   return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null}, objections)
 }
 
-/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if its replicas are being changed and a majority of them is up. */
+/** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if it does not serve yet, or if its replicas are being changed and a majority of them is up. */
 function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
   const observed = listedPartition(snapshot, id)
+  if (isBeingFilled(observed)) {
+    const name = spaceName(snapshot, observed.listing.space.value)
+    const hint = shellCommand`vearchctl space partitions cancel ${name}`
+    throw refused(sentence`the partitions of space ${name} are being changed`, hint)
+  }
   if (observed.change !== null && !hasLostMajority(observed, awayFrom(snapshot, observed)))
     throw refused(sentence`the replicas of partition ${id} are being changed`, `vearchctl why partition ${id}`)
   return observed

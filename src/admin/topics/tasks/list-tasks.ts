@@ -8,7 +8,7 @@ import type {Space} from '../../../entity/space.js'
 import type {ParsedKey} from '../../../meta/keys.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
-import {docsOf} from '../../snapshot/observed-partition.js'
+import {docsOf, hasLeader} from '../../snapshot/observed-partition.js'
 import {indexStatesOf, running} from '../../snapshot/replica-facts.js'
 
 export interface ClusterTask {
@@ -107,11 +107,16 @@ function splits(space: Space, snapshot: ClusterSnapshot): ClusterTask[] {
       return sum + ((observed && docsOf(observed)) ?? Number.NaN)
     }, 0)
   const [done, of] = [documents(partitions.map(({id}) => id)), documents(replaces)]
+  const leaderless = [...replaces, ...partitions.map(({id}) => id)].filter((id) => {
+    const observed = snapshot.partitions.get(id)
+    return observed !== undefined && !hasLeader(observed, snapshot)
+  })
   return [
     task('split', spaceName(snapshot, space), began * 1_000, {
       what: `${partitions.length} new partitions for ${replaces.length}`,
       state,
       progress: Number.isNaN(done + of) ? null : {done, of, unit: 'documents'},
+      waitsFor: leaderless.length === 0 ? null : `a leader of partition ${leaderless.join(', ')}`,
     }),
   ]
 }
