@@ -121,7 +121,7 @@ export class Authenticator {
   async #isRight(user: User, credentials: Credentials, connection: ClientSocket): Promise<boolean> {
     const {password: stored, secret_hash: hash} = user
     if (hash !== undefined) return equalInConstantTime(apiKeyHash(credentials.password), hash)
-    if (stored === undefined || stored === '') return false
+    if (stored === undefined || stored === '' || credentials.password === '') return false
     const isLikely = this.#isSignkey(credentials)
     return this.#checks.isRight({stored, client: clientAddress(connection), isLikely, ...credentials})
   }

@@ -291,7 +291,8 @@ export class Master {
     const {log, config} = this.options
     const {signkey, skip_auth: isOpen} = config.global
     await this.users.bootstrap(signkey)
-    this.#hasOwnRootPassword = !isOpen && !(await this.users.isRootPassword(signkey))
+    const isOther = !isOpen && !(await this.users.isRootPassword(signkey))
+    this.#hasOwnRootPassword = isOther && !(await this.users.replaceEmptyRootPassword(signkey))
     if (this.#hasOwnRootPassword) log.warn('master.root.password', {hint: ownRootPassword})
     await this.members.announce()
   }

@@ -1,6 +1,7 @@
 import {afterAll, beforeAll, expect} from 'vitest'
 import {putRecord} from '../../src/meta/repository.js'
 import type {TestEtcd} from '../harness/etcd.js'
+import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {basic, MasterHarness, signkey, startEtcd} from './cluster-harness.js'
 
@@ -344,5 +345,21 @@ test('root keeps its password when the signkey is another one, and the next star
   expect([refused.status, refused.code]).toEqual([401, 3])
   expect(refused.msg).toMatch(/^auth header password is invalid: it is the signkey, but root has/)
   expect((await own.addMaster()).master.notice).toMatch(/the password of root is not the signkey/)
+  await own.stop()
+})
+
+test('the empty password of a root that was made without a signkey is refused, and the next start replaces it', async () => {
+  const own = await MasterHarness.start(etcd, 0)
+  const {users, dependencies} = own.master.master
+  await dependencies.repository.store.transact({
+    then: [{type: 'delete', key: dependencies.repository.keys.user('root')}],
+  })
+  await users.bootstrap('')
+  const statusWith = async (password: string) =>
+    (await own.call('GET', '/dbs', undefined, {authorization: basic('root', password)})).status
+  await until('the signkey is refused', async () => (await statusWith(signkey)) === 401)
+  expect(await statusWith('')).toBe(401)
+  expect((await own.addMaster()).master.notice).toBeNull()
+  await until('the signkey is accepted', async () => (await statusWith(signkey)) === 200)
   await own.stop()
 })

@@ -49,6 +49,17 @@ export class Users {
     return root !== null && this.hasher.verify(password, root.value.password ?? '')
   }
 
+  /** A cluster that began with `skip_auth` and no signkey has an empty password for `root`. Returns whether it had. */
+  async replaceEmptyRootPassword(password: string): Promise<boolean> {
+    const {repository} = this.dependencies
+    return amend(repository.store, {}, async () => {
+      const root = await repository.user(rootUserName)
+      const isEmpty = root?.value.password && (await this.hasher.verify('', root.value.password))
+      if (!isEmpty) return {transaction: null, result: false}
+      return {...replacingUser(root, {password: await this.hasher.hash(password)}), result: true}
+    })
+  }
+
   /** The answer for an API key is the only place where the key is ever shown. */
   async create(
     {name, password = '', role_name: roleName, api_key: wanted}: UserChange,
