@@ -21,7 +21,7 @@ import {EtcdMaintenance} from '../meta/etcd-store-maintenance.js'
 import {Keys} from '../meta/keys.js'
 import {etcdAccess} from './etcd-address.js'
 import {newcomerTo} from './etcd-newcomer.js'
-import {authorityOf, type EtcdSpec, etcdSpecFor, isPeerOf, reachableHost, withTls} from './etcd-spec.js'
+import {authorityOf, type EtcdSpec, etcdSpecFor, isPeerOf, reachableHost, urlOf, withTls} from './etcd-spec.js'
 import {EtcdSupervisor} from './etcd-supervisor.js'
 import {etcdAccounts, metadataLogin} from './metadata-login.js'
 import type {NodeParts} from './roles.js'
@@ -70,6 +70,7 @@ export class ManagedEtcd {
     await (newcomer?.start(prepare) ?? prepare().then((supervisor) => supervisor.start()))
     await this.#requireOneCluster()
     await this.#setLogin()
+    await this.#advertise(spec).catch((error: unknown) => env.log.warn('etcd.peer_url.outdated', {error}))
     if (config.tls !== null) this.#following = this.#follow(spec.isEncrypted)
   }
 
@@ -127,6 +128,21 @@ export class ManagedEtcd {
         hint: sentence`masters that were added while no other one ran have begun an empty etcd. Stop them, move their etcd data away, and start them while a master with the metadata runs`,
       },
     )
+  }
+
+  /** Etcd reads the peer URL only at a member's first start. With an outdated one, the others cannot connect to it. */
+  async #advertise(spec: EtcdSpec): Promise<void> {
+    const {config, env} = this.node
+    if (config.masters.length === 1) return
+    const etcd = new EtcdMaintenance({...(await etcdAccess(env.disk, config)), endpoints: [this.endpoint]}, env)
+    const call = {signal: this.#stopping.signal}
+    try {
+      const own = (await etcd.members(call)).find(({name}) => name === spec.name)
+      if (own === undefined || own.peerUrls.some((url) => isPeerOf(spec, url))) return
+      await etcd.updateMember(own.id, [urlOf(spec.host, spec.peerPort, spec.isEncrypted)], call)
+    } finally {
+      etcd.close()
+    }
   }
 
   async #setLogin(): Promise<void> {

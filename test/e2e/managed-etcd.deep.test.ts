@@ -2,8 +2,11 @@
  * Three masters on one host, each of which runs its own etcd. The cluster must work without any one of them, and after
  * a stop of all processes.
  */
+import {readFile, writeFile} from 'node:fs/promises'
+import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {request, TestCluster} from '../harness/cluster.js'
+import {freePorts} from '../harness/etcd.js'
 import {SeededRandom} from '../harness/random.js'
 import {until} from '../harness/until.js'
 import {describe, it} from '../harness/with-etcd.js'
@@ -116,6 +119,19 @@ describe('three masters with managed etcds', () => {
     const spaces = await cluster.ask<{name?: string; space_name?: string}[]>('GET', '/dbs/db/spaces')
     expect(spaces).toHaveLength(4)
     await cluster.ask('POST', '/dbs/db/spaces?timeout=20000', space('afterwards'))
+  })
+
+  it('tell etcd of a new peer port', async () => {
+    const conf = join(cluster.directory, 'm3', 'config.toml')
+    const [port] = await freePorts(1)
+    const last = /etcd_peer_port = \d+(?!.*etcd_peer_port)/s
+    await master(2).process.end('SIGTERM')
+    await writeFile(conf, (await readFile(conf, 'utf8')).replace(last, `etcd_peer_port = ${port}`))
+    master(2).process.start()
+    await until('the master answers', () => answers(master(2).url), 30_000)
+    const {body} = await request(master(2).url, 'GET', '/members')
+    const {members} = body.data as {members: {name: string; peerURLs: string[]}[]}
+    expect(members.find(({name}) => name === 'm3')?.peerURLs).toEqual([`http://127.0.0.1:${port}`])
   })
 
   function portOf(index: number): string {
