@@ -79,8 +79,11 @@ async function existingMetadata({disk}: Env, config: Config, {name}: MasterConfi
   if (await disk.exists(embeddedDirectory(config))) return 'embedded'
   const members = await disk.list(join(data, 'etcd'))
   if (members.includes(name) || (await disk.exists(join(data, 'member')))) return 'managed'
+  for (const later of config.global.data.slice(1))
+    if ((await disk.exists(join(later, 'metadata'))) || (await disk.exists(join(later, 'etcd', name))))
+      throw new CodedError('CONFIG_ERROR', `${later} has the metadata, so it must be the first in global.data`)
   // Several masters may share this directory, and `m1.old` is a copy of this one's.
-  if (config.masters.length > 1 || members.every((other) => other.startsWith(name))) return null
+  if (config.masters.length > 1 || members.every((other) => other.startsWith(`${name}.`))) return null
   throw new CodedError('CONFIG_ERROR', `${data} has the metadata of master ${members.join(', ')}, not of ${name}`, {
     hint: `give the master its former name; to begin with empty metadata, move ${join(data, 'etcd')} away`,
   })

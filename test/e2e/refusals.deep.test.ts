@@ -77,8 +77,17 @@ describe('a start is refused', () => {
   it('with the metadata of a master of another name', async () => {
     const [api_port = 0, etcd_peer_port = 0, etcd_client_port = 0] = await freePorts(3)
     const home = await configure('renamed', {api_port, etcd_peer_port, etcd_client_port})
-    await mkdir(join(home.data, 'etcd', 'former', 'member'), {recursive: true})
-    expect((await start('master', home)).output).toContain('has the metadata of master former, not of m1')
+    await mkdir(join(home.data, 'etcd', 'm10', 'member'), {recursive: true})
+    expect((await start('master', home)).output).toContain('has the metadata of master m10, not of m1')
+  })
+
+  it('with the metadata in a later data directory', async () => {
+    const [api_port = 0, etcd_peer_port = 0, etcd_client_port = 0] = await freePorts(3)
+    const later = join(cluster.directory, 'later')
+    const data = JSON.stringify([join(cluster.directory, 'prepended', 'data'), later])
+    const home = await configure('prepended', {api_port, etcd_peer_port, etcd_client_port, data})
+    await mkdir(join(later, 'etcd', 'm1', 'member'), {recursive: true})
+    expect((await start('master', home)).output).toContain(`${later} has the metadata, so it must be the first`)
   })
 
   it('with a node id that is in use at another port', async () => {
