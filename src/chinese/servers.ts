@@ -32,8 +32,8 @@ export const serversChinese = {
     '请在其他 master 运行时，用空的数据目录启动它以重新加入',
   'etcd is full: run vearchctl master etcd compact --reclaim, which also clears the alarm NOSPACE':
     'etcd 已满：请运行 vearchctl master etcd compact --reclaim，它也会清除 NOSPACE 告警',
-  'name the configuration file of the cluster with --conf, or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]':
-    '请用 --conf 指定集群的配置文件，或用 --etcd-user 和 --etcd-password-file 指定用户 root 和含有 signkey 的文件；若用户是在 etcd 中创建的，请设置 support_etcd_auth = true，并在 [etcd] 中设置 user_name 和 password',
+  'name the configuration file of the cluster with --conf (it needs its signkey, also with skip_auth), or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]':
+    '请用 --conf 指定集群的配置文件（即使设置了 skip_auth，也需要其中的 signkey），或用 --etcd-user 和 --etcd-password-file 指定用户 root 和含有 signkey 的文件；若用户是在 etcd 中创建的，请设置 support_etcd_auth = true，并在 [etcd] 中设置 user_name 和 password',
   'etcd gets user_name and password of [etcd], or else the signkey, and never --user: name the configuration file of the master with --conf; after a change of the signkey, keep the former one as second_signkey':
     'etcd 收到的是 [etcd] 中的 user_name 和 password，未设置时是 signkey，而不是 --user：请用 --conf 指定 master 的配置文件；更换 signkey 后，请把原来的保留为 second_signkey',
   'remove the etcd user from the configuration, or enable authentication in etcd':
@@ -70,8 +70,8 @@ export const serversChinese = {
     '请先删除 tls.metadata，启动 master，运行 vearchctl master etcd secure，然后重新设置它',
   'the other masters know this one as a member of etcd, but its data is gone':
     '其他 master 仍把此 master 视为 etcd 成员，但它的数据已丢失',
-  'put its data directory back. If that is lost, run vearchctl master members remove {} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help':
-    '请放回它的数据目录。如果目录已丢失，请运行 vearchctl master members remove {0} 后再次启动；如果其他 master 不足多数，请参见 vearchctl master etcd recover --help',
+  'give it the name {} and its data directory back. If that is lost, run vearchctl master members remove {} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help':
+    '请恢复它的名称 {0} 和数据目录。如果目录已丢失，请运行 vearchctl master members remove {1} 后再次启动；如果其他 master 不足多数，请参见 vearchctl master etcd recover --help',
   'Correct global.name, or set global.data to another directory.':
     '请更正 global.name，或把 global.data 设为其他目录。',
   'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID --force=down brings back those without a majority elsewhere, and vearchctl node replace {} --to NEW the others':
@@ -101,8 +101,8 @@ export const serversChinese = {
     '两台服务器使用同一数据目录或其副本。请停止其中一台。',
   '{} {}:{} is in use': '{0} {1}:{2} 已被占用',
   '{} is not in quarantine': '{0} 不在隔离区中',
-  'Stop the other server with id {}, or keep this data directory as it is and start with another, empty one.':
-    '请停止编号为 {0} 的另一台服务器，或保留此数据目录不变，并用另一个空目录启动。',
+  'If this server has just crashed and has a new address, start it again when its lease has ended. Else stop the other server with id {}, or keep this data directory as it is and start with another, empty one.':
+    '如果此服务器刚刚崩溃且地址已改变，请在其租约到期后再次启动。否则请停止编号为 {0} 的另一台服务器，或保留此数据目录不变，并用另一个空目录启动。',
   'This node is configured for cluster {}. Set the same global.name here and on the masters.':
     '此节点配置的集群是 {0}。请在此处和各 master 上设置相同的 global.name。',
   'no router was started at {}': '没有在 {0} 启动过 router',

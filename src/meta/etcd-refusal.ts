@@ -68,7 +68,7 @@ export function etcdRefusal(message: string, cause: unknown): CodedError {
   }
   if (asksForLogin(detail)) {
     return denied(
-      sentence`name the configuration file of the cluster with --conf, or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]`,
+      sentence`name the configuration file of the cluster with --conf (it needs its signkey, also with skip_auth), or the user root and a file with the signkey with --etcd-user and --etcd-password-file; for users that were created in etcd, set support_etcd_auth = true, and user_name and password in [etcd]`,
     )
   }
   if (/authentication failed/.test(detail) || isStaleToken(detail)) {

@@ -42,13 +42,13 @@ export async function newcomerTo(
   try {
     const isThis = ({peerUrls}: EtcdMember) => peerUrls.some((url) => isPeerOf(spec, url))
     const members = await etcd.members({signal, timeoutMs: questionMs}).catch(() => [])
-    const {isLearner = false, clientUrls = []} = members.find(isThis) ?? {}
+    const {isLearner = false, clientUrls = [], name = spec.name} = members.find(isThis) ?? {}
     if (members.length === 0 || (!isLearner && hasData)) {
       etcd.close()
       return null
     }
     // A member has client URLs once it has run.
-    if (!isLearner && clientUrls.length > 0) throw lostMember(spec)
+    if (!isLearner && clientUrls.length > 0) throw lostMember({...spec, name})
     const isEncrypted = (members.find(isThis) ?? members[0])?.peerUrls[0]?.startsWith('https:') === true
     if (!members.some(isThis)) await addLearner(env, etcd, urlOf(spec.host, spec.peerPort, isEncrypted), signal)
     // Others may have joined meanwhile.

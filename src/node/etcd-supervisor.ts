@@ -330,7 +330,7 @@ export class EtcdSupervisor {
 
 export function lostMember({name}: EtcdSpec): CodedError {
   const detail = sentence`the other masters know this one as a member of etcd, but its data is gone`
-  const hint = sentence`put its data directory back. If that is lost, run vearchctl master members remove ${name} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help`
+  const hint = sentence`give it the name ${name} and its data directory back. If that is lost, run vearchctl master members remove ${name} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help`
   return new CodedError('META_UNREACHABLE', detail, {hint})
 }
 

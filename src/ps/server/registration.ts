@@ -86,7 +86,7 @@ function refusal({master, status, msg}: Refusal, {cluster, nodeId}: Question): C
     return new CodedError('AUTHENTICATION_FAILED', said, {hint})
   }
   if (/has register on ip/.test(msg)) {
-    const hint = sentence`Stop the other server with id ${nodeId}, or keep this data directory as it is and start with another, empty one.`
+    const hint = sentence`If this server has just crashed and has a new address, start it again when its lease has ended. Else stop the other server with id ${nodeId}, or keep this data directory as it is and start with another, empty one.`
     return new CodedError('NODE_ID_LIVE_ELSEWHERE', said, {hint})
   }
   if (/cluster/i.test(msg)) {
