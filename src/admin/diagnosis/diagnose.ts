@@ -166,6 +166,12 @@ function findingOf(found: Found, check: Check, snapshot: ClusterSnapshot): Findi
   return {severity, subject, message, evidence, next: possibleNow(next, snapshot), code: check.code}
 }
 
+/** The code and subject of every finding, muted or not, by which findings of different times are compared. */
+export function findingTexts(snapshot: ClusterSnapshot, options?: DiagnoseOptions): string[] {
+  const {findings, muted} = diagnose(snapshot, options)
+  return [...findings, ...muted].map(findingText)
+}
+
 /** While etcd does not answer, nothing can be changed, and partitions that may have moved or gone are not judged. */
 function withoutDoubts(snapshot: ClusterSnapshot): ClusterSnapshot {
   const certain = [...snapshot.partitions].filter(([, observed]) => !isOvertaken(observed, snapshot))

@@ -1,6 +1,5 @@
 import {CodedError} from '../../errors/coded-error.js'
-import {diagnose} from '../diagnosis/diagnose.js'
-import {findingText} from '../diagnosis/finding.js'
+import {findingTexts} from '../diagnosis/diagnose.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {PlanJournal} from './plan-journal.js'
 
@@ -12,7 +11,6 @@ export async function baselineOf(journal: Pick<PlanJournal, 'findings'>, plan: s
       hint: 'only plans made on this machine have them: vearchctl plan list',
     })
   }
-  const {findings, muted} = diagnose(snapshot)
-  const now = new Set([...findings, ...muted].map(findingText))
+  const now = new Set(findingTexts(snapshot))
   return {known: new Set(before), gone: before.filter((text) => !now.has(text))}
 }

@@ -15,8 +15,7 @@ import type {ReplicaChange} from '../../entity/replica-change.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
-import {diagnose} from '../diagnosis/diagnose.js'
-import {findingText} from '../diagnosis/finding.js'
+import {findingTexts} from '../diagnosis/diagnose.js'
 import type {Message} from '../messages/message.js'
 import {requireCapability} from '../session/product/capabilities.js'
 import {productOf} from '../session/product/product.js'
@@ -93,6 +92,7 @@ const triesMax = 20
 const retryMs = 500
 
 const deadlineReason = '--deadline'
+const onlyCritical = {severity: 'critical'} as const
 
 /** Starts or resumes the plan. Errors: GUARD_FAILED if the preconditions do not hold; nothing is done then. */
 export async function runPlan(plan: Plan, parts: RunParts): Promise<RunResult> {
@@ -236,9 +236,9 @@ class PlanRun {
 
   async #newCriticalFindings(): Promise<string[]> {
     const {look, clock, signal} = this.parts
-    this.#criticalBefore ??= new Set(criticalIn(this.snapshot))
+    this.#criticalBefore ??= new Set(findingTexts(this.snapshot, onlyCritical))
     for (let tries = 1; ; tries++) {
-      const fresh = criticalIn(await look()).filter((text) => this.#criticalBefore?.has(text) === false)
+      const fresh = findingTexts(await look(), onlyCritical).filter((text) => this.#criticalBefore?.has(text) === false)
       if (fresh.length === 0 || tries === triesMax || signal.aborted) return fresh
       await clock.sleep(retryMs, signal).catch(() => {})
     }
@@ -285,9 +285,4 @@ class PlanRun {
     const at = new Date(this.parts.clock.wallMs()).toISOString()
     return this.parts.journal.record(this.#plan.id, {at, ...event})
   }
-}
-
-function criticalIn(snapshot: ClusterSnapshot): string[] {
-  const {findings, muted} = diagnose(snapshot, {severity: 'critical'})
-  return [...findings, ...muted].map(findingText)
 }

@@ -5,7 +5,6 @@
  */
 
 import type {InferredFlags} from '@oclif/core/interfaces'
-import {findingText} from '../../admin/diagnosis/finding.js'
 import {type ForcibleGuard, forcibleGuards} from '../../admin/diagnosis/placement/guards.js'
 import {type Message, messageText, texts} from '../../admin/messages/message.js'
 import {type AppliedStep, type ApplyOptions, applyPlan, planJournal, proposalOf} from '../../admin/plan/apply-plan.js'
@@ -138,9 +137,8 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
     const journal = await planJournal(this.session)
     await journal.keep(plan)
     if (snapshot === undefined) return
-    const {diagnose} = await import('../../admin/diagnosis/diagnose.js')
-    const {findings, muted} = diagnose(snapshot)
-    await journal.keepFindings(plan.id, [...findings, ...muted].map(findingText))
+    const {findingTexts} = await import('../../admin/diagnosis/diagnose.js')
+    await journal.keepFindings(plan.id, findingTexts(snapshot))
   }
 
   /**
