@@ -12,7 +12,7 @@ import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-
 import {errorCodes} from '../../errors/codes.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import type {Operation} from '../../meta/store.js'
-import {amend, asRead} from '../amend.js'
+import {amend, asRead, deleting, replacing} from '../amend.js'
 import {type Call, type Dependencies, ownCall, wallSeconds} from '../dependencies.js'
 import type {MasterSession} from '../session.js'
 import type {Background} from '../tasks/background.js'
@@ -181,16 +181,13 @@ export class BackupTasks {
   async forget(db: string, space: string, version: string): Promise<void> {
     const {repository} = this.dependencies
     const key = repository.keys.backupTask('backup', db, space)
-    await amend(repository.store, writing, async () => {
+    await amend<unknown>(repository.store, writing, async () => {
       const stored = await repository.record<BackupTask>(key, writing)
       if (stored === null) return {transaction: null, result: undefined}
       const {value: task} = stored
       const completed = task.completed.filter((one) => one !== version)
-      const operation =
-        task.version_id === version && completed.length === 0
-          ? ({type: 'delete', key} as const)
-          : putRecord(key, {...task, completed})
-      return {transaction: {compare: [unchanged(stored)], then: [operation]}, result: undefined}
+      const isLast = task.version_id === version && completed.length === 0
+      return isLast ? deleting(stored) : replacing(stored, {...task, completed})
     })
   }
 

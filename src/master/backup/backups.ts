@@ -8,6 +8,7 @@
 import {blocksIn, readBackup, readStoredPartition, writeBackup} from '../../backup/backup-catalogue.js'
 import {type BackedUpSpace, type BackupName, isVersion, recordKey, schemaKey} from '../../backup/backup-layout.js'
 import {removeBackup} from '../../backup/backup-removal.js'
+import {partitionLayout} from '../../backup/log/log-index.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
 import {addToIndex} from '../../backup/version-index.js'
@@ -170,7 +171,8 @@ export class Backups {
     let uneven: string[] = []
     for (let round = 1; round <= roundsMax; round++) {
       const space = await this.#current(begun, call)
-      const hasOtherPartitions = async () => slotsIn(await this.#current(begun, call)) !== slotsIn(space)
+      const hasOtherPartitions = async () =>
+        partitionLayout(await this.#current(begun, call)) !== partitionLayout(space)
       const owned = {...asked, owner: identityOf(space)}
       task.plan(space.partitions.length)
       const bytes = new BackedUpBytes(this.dependencies, space.partitions, task)
@@ -233,10 +235,6 @@ export function versionAt(wallMs: number): string {
 }
 
 const noFieldChanges = {version: 0, added: {}, dropped_vectors: {}}
-
-function slotsIn({partitions}: Space): string {
-  return partitions.map(({id, partition_slot}) => `${id}:${partition_slot}`).join()
-}
 
 function badVersion(version: string): CodedError {
   return paramError(`version_id:[${version}] should have only letters, digits, dots, dashes and underscores`)
