@@ -274,8 +274,12 @@ export class RunningTask {
   /** A claim that was lost does not come back. */
   async isClaimed(call: Call): Promise<boolean> {
     const read = () => this.dependencies.repository.store.get(this.claim, writing)
-    const claim = await persistently(this.dependencies, {what: 'the metadata', waits: this.waits}, call, read)
-    return claim !== null
+    return (await this.persistently('the metadata', call, read)) !== null
+  }
+
+  /** Repeats the work while `what` is away, and shows that the task waits for it. */
+  persistently<T>(what: string, call: Call, work: () => Promise<T>): Promise<T> {
+    return persistently(this.dependencies, {what, waits: this.waits}, call, work)
   }
 
   /** Runs a part of the task. If it throws, the task is recorded as failed and the error is rethrown. */

@@ -21,7 +21,6 @@ import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, findDb, findSpace, requireCreated} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
-import {persistently} from '../tasks/persistently.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
 import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
 import {RemovalFence} from './removal-fence.js'
@@ -73,7 +72,7 @@ export class Backups {
     task.run(async (own) => {
       task.plan(space.partitions.length)
       const passFence = async () => this.#fenceOf(name, request.storage)?.passed(task.waits, own)
-      await persistently(this.dependencies, {what: 'the metadata', waits: task.waits}, own, passFence)
+      await task.persistently('the metadata', own, passFence)
       const began = this.env.clock.wallMs()
       const {partitions, space: stored} = await this.#storePartitions(name, space, {request, task}, own)
       const backup: SpaceBackup = {
@@ -86,7 +85,7 @@ export class Backups {
         space: stored,
         partitions,
       }
-      await this.#atStorage(task, own, async () => {
+      await task.persistently('the storage', own, async () => {
         if (!(await task.isClaimed(own))) return
         // This store has no signal: an abandoned write of the record could take effect after the claim has ended.
         await writeBackup(openObjectStore(request.storage, this.env), name, backup, own.signal)
@@ -138,11 +137,6 @@ export class Backups {
     return kind === 'directory' ? null : new RemovalFence(this.dependencies, name)
   }
 
-  /** Repeats the work while the storage is away. */
-  #atStorage<T>({waits}: RunningTask, call: Call, work: () => Promise<T>): Promise<T> {
-    return persistently(this.dependencies, {what: 'the storage', waits}, call, work)
-  }
-
   async #newVersion(store: ObjectStore, source: BackedUpSpace, wanted: string | undefined): Promise<string> {
     const isThere = async (version: string) => (await readBackup(store, {...source, version})) !== null
     if (wanted !== undefined) {
@@ -190,16 +184,15 @@ export class Backups {
         }
       }
       const summaries = await bytes.shownDuring(call, () =>
-        onAll(space.partitions, call, (partition, own) => {
-          const retries = {what: `partition ${partition.id}`, waits: task.waits}
-          return persistently(this.dependencies, retries, own, () => storeOne(partition, own))
-        }),
+        onAll(space.partitions, call, (partition, own) =>
+          task.persistently(`partition ${partition.id}`, own, () => storeOne(partition, own)),
+        ),
       )
       const partitions = summaries.flat()
       const schemas = new Map<string, Space>()
       for (const {state} of partitions) {
         const read = () => readStoredPartition(blocks, state)
-        const {space: found} = await this.#atStorage(task, call, read)
+        const {space: found} = await task.persistently('the storage', call, read)
         schemas.set(stringifyJson([found.fields, found.indexes, found.field_changes]), found)
       }
       const [schema] = schemas.values()

@@ -19,7 +19,6 @@ import {type Call, type Dependencies, findDb, requireValidName, spaceOrNull} fro
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
 import type {SpaceContent, SpaceCreation} from '../spaces/space-creation.js'
-import {persistently} from '../tasks/persistently.js'
 import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
 import type {BegunBackup} from './backups.js'
 
@@ -141,7 +140,7 @@ export class Restores {
         }
         try {
           const what = `partition ${partition.id} on node ${node}`
-          const {replaysLog} = await persistently(this.dependencies, {what, waits: task.waits}, own, attempt)
+          const {replaysLog} = await task.persistently(what, own, attempt)
           if (at !== undefined && !replaysLog)
             throw refused(`node ${node} runs an earlier version, which can not restore to a time`)
           task.oneDone()
