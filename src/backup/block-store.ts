@@ -7,7 +7,7 @@ export interface BlockWrite {
   /** Also writes blocks that are there, which repairs damage that the storage does not know of. */
   readonly isFull: boolean
   /** Resolves when so many bytes may be sent to the storage. */
-  readonly pace?: (bytes: number) => Promise<void>
+  readonly pace?: ((bytes: number) => Promise<void>) | undefined
 }
 
 /** Pieces of files and other contents, each under the SHA-256 of its bytes. */

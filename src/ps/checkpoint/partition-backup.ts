@@ -43,13 +43,10 @@ export async function storeCheckpoint(
 ): Promise<PartitionSummary> {
   const store = openObjectStore(storage, env)
   await assertShared(store, {partitionId, storage, mark}, signal)
-  const pace = rate === null ? {} : {pace: (bytes: number) => rate.take(bytes, signal)}
+  const pace = rate === null ? undefined : (bytes: number) => rate.take(bytes, signal)
   const blocks = blocksIn(store, source)
   const {appliedIndex, term, nextDocid, documents, space} = await checkpoints.image(checkpoint)
-  const files = await storeFiles(env.disk, engineDirectoryOf(checkpoint), blocks, {
-    ...{signal, isFull, onStored},
-    ...pace,
-  })
+  const files = await storeFiles(env.disk, engineDirectoryOf(checkpoint), blocks, {signal, isFull, onStored, pace})
   await checkpoints.assertIntact(checkpoint, files)
   const summary = {
     partition_id: partitionId,
