@@ -1,4 +1,4 @@
-import {cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, truncate, writeFile} from 'node:fs/promises'
+import {cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, truncate, utimes, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, it, vi} from 'vitest'
@@ -397,10 +397,19 @@ describe('after a data directory was added', () => {
     expect(filesOf(one).root).toBe(wanted === 'first' ? first : added)
   })
 
-  it('a partition that is only in quarantine belongs to the directory that has it', async () => {
-    const first = await newRoot()
+  it('of two copies, the one with the later checkpoint counts', async () => {
+    const roots = [await newRoot(), await newRoot()]
+    for (const root of roots) await mkdir(join(root, 'data/1/checkpoints'), {recursive: true})
+    await utimes(join(roots[1] ?? '', 'data/1/checkpoints'), 1, 1)
+    expect((await locatePartitions(systemDisk, roots))(one).root).toBe(roots[0])
+  })
+
+  it('a partition in quarantine belongs to that directory, not to one with an older copy', async () => {
+    const [first, added] = [await newRoot(), await newRoot()]
     await mkdir(join(first, 'aside/1-2'), {recursive: true})
-    const filesOf = await locatePartitions(systemDisk, [first, await newRoot()])
+    await mkdir(join(added, 'data/1/checkpoints'), {recursive: true})
+    await utimes(join(added, 'data/1/checkpoints'), 1, 1)
+    const filesOf = await locatePartitions(systemDisk, [first, added])
     expect(filesOf(one).root).toBe(first)
   })
 })

@@ -206,17 +206,22 @@ export async function partitionsOnDisk(disk: Disk, directories: readonly string[
 }
 
 /**
- * Finds partitions where they are, because data directories may have been added since they were placed. The engine's data
- * decides, then the small files, then a copy in quarantine; among equals, the place of a new partition.
+ * Finds partitions where they are, because data directories may have been added since they were placed. Earlier versions then
+ * made a second copy, so the directory with the latest checkpoint or quarantine counts; among equals, that of a new partition.
  */
 export async function locatePartitions(disk: Disk, directories: readonly string[]) {
-  const kinds = ['data', 'meta', 'aside']
-  const found = new Set<string>()
-  for (const parent of directories.flatMap((root) => kinds.map((kind) => join(root, kind))))
-    for (const name of await disk.list(parent)) found.add(join(parent, name.replace(/-\d+$/, '')))
+  const usedAtMs = new Map<string, number>()
+  for (const root of directories)
+    for (const kind of ['meta', 'data', 'aside'])
+      for (const name of await disk.list(join(root, kind))) {
+        const found = await disk.stat(join(root, kind, name, kind === 'aside' ? '' : 'checkpoints')).catch(() => null)
+        const key = join(root, name.replace(/-\d+$/, ''))
+        // Data without checkpoints still counts for more than the small files alone.
+        usedAtMs.set(key, Math.max(found?.modifiedMs ?? Number(kind === 'data'), usedAtMs.get(key) ?? 0))
+      }
   return (id: PartitionId): PartitionFiles => {
+    const timeIn = (root: string) => usedAtMs.get(join(root, String(id))) ?? -1
     const roots = [PartitionFiles.of(disk, directories, id).root, ...directories]
-    const [root] = kinds.flatMap((kind) => roots.filter((one) => found.has(join(one, kind, String(id)))))
-    return new PartitionFiles(disk, root ?? roots[0] ?? '', id)
+    return new PartitionFiles(disk, roots.sort((a, b) => timeIn(b) - timeIn(a))[0] ?? '', id)
   }
 }
