@@ -296,9 +296,9 @@ export class SearchService {
     size: AnswerSize,
   ): Promise<readonly ItemOutcome<{hits: readonly HitList[]}>[]> {
     const loadBalance = readLoadBalance(request.loadBalance)
-    const {vectors, weights, queries} = query
+    const {weights, queries} = query
+    const vectors = query.vectors.map((vector) => ({...vector, metric: metricOf(space, vector.field, params)}))
     const how = {loadBalance, context}
-    const pinned = withMetric(params, space, vectors)
     const ask = (partition: PartitionId, bytesMax: number) => {
       const body = {
         bytesMax,
@@ -307,7 +307,7 @@ export class SearchService {
         offset: 0,
         filter,
         exact: request.bruteForce,
-        params: pinned,
+        params,
         projection,
         vectors,
         weights,
@@ -320,15 +320,6 @@ export class SearchService {
     const timed = explanation?.timing(ask) ?? ask
     return boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)
   }
-}
-
-/**
- * Names the metric by which the hits will be merged, because a partition may be changing the index. Fields with different
- * metrics have none in common.
- */
-function withMetric(params: Search['params'], space: Space, vectors: WireSearch['vectors']): Search['params'] {
-  const metrics = vectors.map(({field}) => metricOf(space, field, params))
-  return metrics.every((metric) => metric === metrics[0]) ? {...params, metric_type: metrics[0]} : params
 }
 
 function explained({request, lists, explanation}: Search): Pick<SearchReply, 'explain' | 'ignored'> {

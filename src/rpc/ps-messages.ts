@@ -2,6 +2,7 @@
 import type {Projection} from '../engine/engine.js'
 import type {SearchedBy} from '../engine/search-notes.js'
 import type {Filter} from '../entity/document.js'
+import type {MetricType} from '../entity/field.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import type {Membership} from '../raft/membership.js'
 
@@ -102,6 +103,8 @@ export interface WireSearch {
     readonly field: string
     /** float32 in little-endian order, `queries` × dimension. */
     readonly features: Uint8Array
+    /** The router merges by it, so it counts even if the partition's index is changing. Earlier versions do not send it. */
+    readonly metric?: MetricType
     readonly minScore?: number
     readonly maxScore?: number
   }[]

@@ -41,7 +41,7 @@ export function searchVectors(
       minScore: vector.minScore ?? -Infinity,
       maxScore: vector.maxScore ?? Infinity,
       exact: search.exact,
-      params: search.params,
+      params: vector.metric === undefined ? search.params : {...search.params, metric_type: vector.metric},
       projection,
       notes,
       caller,
@@ -74,7 +74,7 @@ function queriesOf({shape}: PartitionStateMachine, {field, features}: Searched, 
 
 function intersect(space: Space, search: WireSearch, lists: readonly HitLists[]): HitLists {
   const [first = [], ...others] = lists
-  const metric = metricOf(space, search.vectors[0]?.field ?? '', search.params)
+  const metric = search.vectors[0]?.metric ?? metricOf(space, search.vectors[0]?.field ?? '', search.params)
   return first.map((hits, query) => {
     const scores = others.map((list) => new Map(list[query]?.map(({document, score}) => [document.docid, score])))
     const combined: Hit[] = []
