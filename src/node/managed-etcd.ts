@@ -133,7 +133,6 @@ export class ManagedEtcd {
   /** Etcd reads the peer URL only at a member's first start. With an outdated one, the others cannot connect to it. */
   async #advertise(spec: EtcdSpec): Promise<void> {
     const {config, env} = this.node
-    if (config.masters.length === 1) return
     const etcd = new EtcdMaintenance({...(await etcdAccess(env.disk, config)), endpoints: [this.endpoint]}, env)
     const call = {signal: this.#stopping.signal}
     try {
