@@ -415,7 +415,13 @@ const rows: readonly Row[] = [
     'VC154',
     (cluster) => cluster.changeInfo(1, 1, {stalled: true}),
     ['partition 1'],
-    nothing,
+    [
+      'a new replica that fetches its state',
+      (cluster) => {
+        cluster.beginMove(1, {from: 3, to: 4})
+        cluster.changeInfo(4, 1, {stalled: true})
+      },
+    ],
   ],
   [
     'a follower that answers heartbeats and stores nothing',

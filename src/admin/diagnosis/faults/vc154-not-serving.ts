@@ -1,5 +1,5 @@
 import {elapsedText, texts} from '../../messages/message.js'
-import {leaderOf} from '../../snapshot/observed-partition.js'
+import {leaderOf, votingReplicas} from '../../snapshot/observed-partition.js'
 import {running, unconfirmedBy} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
@@ -35,7 +35,8 @@ export const vc154 = doctorCheck({
         const next = isFull ? `vearchctl partitions disk --node ${node}` : `vearchctl node logs ${node}`
         const about = (isCritical: boolean) =>
           ({subject: ofPartition(observed.id), next, severity: isCritical ? 'critical' : 'warning'}) as const
-        if (info.stalled) {
+        // A new replica applies nothing while it fetches its state; VC141 shows that.
+        if (info.stalled && votingReplicas(observed).includes(node)) {
           yield {
             ...about(node === leaderOf(observed) && writable === false),
             message: say('VC154.stalled', {node}),
