@@ -204,6 +204,11 @@ test.each<[string, Change, Record<number, string>]>([
     (cluster) => cluster.putInfo(4, infoOf(1, 4, {leader: 1, members: []})),
     {1: 'ok', 2: 'ok', 3: 'ok', 4: 'doomed'},
   ],
+  [
+    'one that is being added',
+    (cluster) => cluster.beginMove(1, {from: 3, to: 4}),
+    {1: 'ok', 2: 'ok', 3: 'ok', 4: 'behind'},
+  ],
 ])('the state of each replica: %s', (_, change, verdicts) => {
   const snapshot = fixture(change)
   const lines = replicaLines(observedIn(snapshot), snapshot)

@@ -161,6 +161,7 @@ export function diskLines(snapshot: ClusterSnapshot, only?: NodeId): DiskLine[] 
 }
 
 function verdictOf(observed: ObservedPartition, node: NodeId): DiskLine['verdict'] {
+  if (observed.change?.add === node) return 'ok'
   const owners = observed.record?.value.replicas
   if (owners !== undefined && !owners.includes(node)) return 'doomed'
   if (intendedReplicas(observed).includes(node)) return 'ok'

@@ -22,7 +22,7 @@ import {lags} from '../../snapshot/states/partition-health.js'
  * - `closed`: the server has the replica and cannot open it.
  * - `damaged`: its files were deleted, and it can be read until the server stops.
  * - `stalled`: it applies no new entries, as on a full disk or with an engine that hangs.
- * - `behind`: it lacks entries of the log, and many of the leader's documents.
+ * - `behind`: it lacks entries of the log, and many of the leader's documents, or it is being added and cannot vote yet.
  * - `doomed`: the next start of a Vearch server deletes the replica.
  * - `unrecorded`: the replica is a raft member but is missing from a record, or the reverse.
  * - `unknown`: the server did not answer.
@@ -82,7 +82,8 @@ function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snap
   const partitionRecord = observed.record === null ? null : (observed.record.value.replicas ?? []).includes(node)
   const role = roleOf(raft, node)
   const lag = lags(observed).find((one) => one.node === node)?.lag ?? null
-  const verdict = verdictOf(replica, {spaceRecord, partitionRecord, raft: role}, snapshot)
+  const found = verdictOf(replica, {spaceRecord, partitionRecord, raft: role}, snapshot)
+  const verdict = found === 'doomed' && observed.change?.add === node ? 'behind' : found
   const isBehind = (lag ?? 0) > 0 && (docsOf(observed) ?? 0) - (info?.doc_num ?? 0) > lackedDocsMax
   return {
     partition: observed.id,
