@@ -7,6 +7,7 @@
  * field's type), so an engine asserts them instead of checking.
  */
 import type {Filter, StoredDocument} from '../entity/document.js'
+import type {MetricType} from '../entity/field.js'
 import type {Space} from '../entity/space.js'
 import type {FileSummary} from '../env/files/file-summary.js'
 import type {Scalar, ValuePlace} from './filter/json-terms.js'
@@ -51,6 +52,8 @@ export interface VectorSearch extends FieldSearch {
   readonly exact: boolean
   /** Vearch's query-time parameters (`efSearch`, `nprobe`, …); unknown ones are ignored. */
   readonly params: Readonly<Record<string, unknown>>
+  /** Takes precedence over the metric of the index and of `params`. */
+  readonly metric?: MetricType | undefined
 }
 
 /** The field must have a full-text index. */

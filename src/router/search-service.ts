@@ -296,8 +296,8 @@ export class SearchService {
     size: AnswerSize,
   ): Promise<readonly ItemOutcome<{hits: readonly HitList[]}>[]> {
     const loadBalance = readLoadBalance(request.loadBalance)
-    const {weights, queries} = query
-    const vectors = query.vectors.map((vector) => ({...vector, metric: metricOf(space, vector.field, params)}))
+    const {vectors, weights, queries} = query
+    const metrics = vectors.map(({field}) => metricOf(space, field, params))
     const how = {loadBalance, context}
     const ask = (partition: PartitionId, bytesMax: number) => {
       const body = {
@@ -310,6 +310,7 @@ export class SearchService {
         params,
         projection,
         vectors,
+        metrics,
         weights,
         queries,
         isPiece: isLarge,

@@ -103,11 +103,11 @@ export interface WireSearch {
     readonly field: string
     /** float32 in little-endian order, `queries` × dimension. */
     readonly features: Uint8Array
-    /** The router merges by it, so it counts even if the partition's index is changing. Earlier versions do not send it. */
-    readonly metric?: MetricType
     readonly minScore?: number
     readonly maxScore?: number
   }[]
+  /** One for each vector. The router merges by them, so they count even while an index changes. Earlier versions send none. */
+  readonly metrics?: readonly MetricType[]
   readonly weights: readonly number[]
   readonly queries: number
   readonly topK: number

@@ -83,7 +83,7 @@ export class EngineSnapshot {
     const own = this.schema.vectors.find(({name}) => name === search.field)
     if (own === undefined) throw paramError(`field:[${search.field}] not found in space fields`)
     // Codes are made for one metric, so a search by the other one compares the full vectors.
-    const metric = searchedMetric(own.metric, search.params)
+    const metric = search.metric ?? searchedMetric(own.metric, search.params)
     const field = metric === own.metric ? own : {...own, metric}
     if (search.topK === 0 || this.views.length === 0) return search.queries.map(() => [])
     const pause = this.runtime.pauseFor(search.caller)

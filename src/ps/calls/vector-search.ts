@@ -30,7 +30,7 @@ export function searchVectors(
   if (search.topK > hitsMax) throw limitTooHigh()
   inRange('limit', search.topK, 1, hitsMax)
   inRange('offset', search.offset, 0, hitsMax - search.topK)
-  const searchField = (vector: Searched, projection: Projection, notes: SearchNotes | undefined) => {
+  const searchField = (vector: Searched, at: number, projection: Projection) => {
     const queries = queriesOf(state, vector, search.queries)
     requireVectorIndex(state.space, vector.field)
     return engine.search({
@@ -41,15 +41,16 @@ export function searchVectors(
       minScore: vector.minScore ?? -Infinity,
       maxScore: vector.maxScore ?? Infinity,
       exact: search.exact,
-      params: vector.metric === undefined ? search.params : {...search.params, metric_type: vector.metric},
+      metric: search.metrics?.[at],
+      params: search.params,
       projection,
-      notes,
+      notes: notes?.[at],
       caller,
     })
   }
-  const ofFirst = searchField(first, search.projection, notes?.[0])
+  const ofFirst = searchField(first, 0, search.projection)
   if (others.length === 0) return ofFirst
-  const ofOthers = others.map(async (vector, at) => searchField(vector, onlyIds, notes?.[at + 1]))
+  const ofOthers = others.map(async (vector, at) => searchField(vector, at + 1, onlyIds))
   return Promise.all([ofFirst, ...ofOthers]).then((lists) => intersect(state.space, search, lists))
 }
 
@@ -74,7 +75,7 @@ function queriesOf({shape}: PartitionStateMachine, {field, features}: Searched, 
 
 function intersect(space: Space, search: WireSearch, lists: readonly HitLists[]): HitLists {
   const [first = [], ...others] = lists
-  const metric = search.vectors[0]?.metric ?? metricOf(space, search.vectors[0]?.field ?? '', search.params)
+  const metric = search.metrics?.[0] ?? metricOf(space, search.vectors[0]?.field ?? '', search.params)
   return first.map((hits, query) => {
     const scores = others.map((list) => new Map(list[query]?.map(({document, score}) => [document.docid, score])))
     const combined: Hit[] = []
