@@ -17,12 +17,10 @@ import {
 import {stopObjections} from './stop-objections.js'
 
 /**
- * The command for a server that is down: to start it again, since it keeps its data. If another server has taken its
+ * The command for a server that is down and has no `startCommand`. If another server has taken its
  * address, that gets its replicas. Its failure may not be recorded yet; then the address is unknown.
  */
 export function nextForFailed(id: NodeId, snapshot: Pick<ClusterSnapshot, 'metadata'>): string {
-  const start = startCommand(id, snapshot)
-  if (start !== null) return start
   const [successor = null] = successorAtAddress(snapshot.metadata, id) ?? []
   if (successor !== null) return `vearchctl node replace ${id} --to ${successor}`
   return snapshot.metadata.failServers.has(id) ? `vearchctl node replace ${id}` : `vearchctl why node ${id}`
