@@ -49,7 +49,7 @@ export class Users {
     return root !== null && this.hasher.verify(password, root.value.password ?? '')
   }
 
-  /** A cluster that began with `skip_auth` and no signkey has an empty password for `root`. Returns whether it had. */
+  /** `root` has an empty password if the cluster began with `skip_auth` and no signkey. Returns whether it was replaced. */
   async replaceEmptyRootPassword(password: string): Promise<boolean> {
     const {repository} = this.dependencies
     return amend(repository.store, {}, async () => {

@@ -200,7 +200,8 @@ export async function restartNodes(
     throw new CodedError('NOT_YET', detail, {outcome: 'unknown', hint})
   }
   for (const group of groups) {
-    await refuseLoss(session, group, forced)
+    // Objections that were overruled just now are not worth waiting for.
+    if (rows.length > 0 || forced.length === 0) await refuseLoss(session, group, forced)
     // All restarts of the group must end before a failure is reported.
     for (const end of await Promise.allSettled(group.map((each) => restart(each, rows.length)))) {
       if (end.status === 'rejected') throw end.reason
