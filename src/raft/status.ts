@@ -28,7 +28,7 @@ export interface MemberProgress {
   readonly next: number
   readonly isPaused: boolean
   readonly isActive: boolean
-  /** It is active, or was until the quorum check that has just cleared `isActive`, and has had no time to reply since. */
+  /** As `isActive`, but it stays true for one heartbeat after a quorum check, so that the member has time to reply. */
   readonly isReachable: boolean
   /** It has sent no reply for an election timeout or longer. */
   readonly isSilent: boolean

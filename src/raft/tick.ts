@@ -23,7 +23,7 @@ export function passTick(core: Core): void {
 function timeOut(core: Core): void {
   const {log, config, electionElapsed, electionTimeout} = core
   const isApplying = log.applied < log.commit
-  // Also a learner, which never campaigns, must stop naming a leader that is gone.
+  // Cleared here and not only by a campaign, because a learner never campaigns.
   core.leader = null
   if (!isApplying || electionElapsed >= electionTimeout + deferredTimeouts * config.electionTicks) campaign(core)
 }

@@ -106,7 +106,10 @@ export interface WireSearch {
     readonly minScore?: number
     readonly maxScore?: number
   }[]
-  /** One for each vector. The router merges by them, so they count even while an index changes. Earlier versions send none. */
+  /**
+   * The metric of each vector, by which the router will merge the hits. It overrides that of the partition's index, which may be
+   * changing. Routers of earlier versions send none.
+   */
   readonly metrics?: readonly MetricType[]
   readonly weights: readonly number[]
   readonly queries: number

@@ -189,7 +189,7 @@ async function executorOf(
 
 /**
  * Cancels a plan. A process that applies it stops before the next step. If masters have begun the current step, they
- * are asked to cancel it, which may be too late. Another change of the same partition is left alone.
+ * are asked to cancel it, which may be too late. A change of the partition between other nodes is left alone.
  */
 export async function cancelPlan(session: Session, writer: GuardedWriter, history: PlanHistory): Promise<PlanHistory> {
   const {plan, done, state} = history

@@ -206,8 +206,9 @@ export async function partitionsOnDisk(disk: Disk, directories: readonly string[
 }
 
 /**
- * Finds partitions where they are, because data directories may have been added since they were placed. Earlier versions then
- * made a second copy, so the directory with the latest checkpoint or quarantine counts; among equals, that of a new partition.
+ * Scans the data directories, and returns a lookup of each partition's files: the list may have changed since a partition was
+ * placed. If several directories have it, the one whose checkpoints or quarantined copy changed last wins. A tie, or a partition
+ * without files, goes to `PartitionFiles.of`.
  */
 export async function locatePartitions(disk: Disk, directories: readonly string[]) {
   const usedAtMs = new Map<string, number>()
@@ -216,7 +217,7 @@ export async function locatePartitions(disk: Disk, directories: readonly string[
       for (const name of await disk.list(join(root, kind))) {
         const found = await disk.stat(join(root, kind, name, kind === 'aside' ? '' : 'checkpoints')).catch(() => null)
         const key = join(root, name.replace(/-\d+$/, ''))
-        // Data without checkpoints still counts for more than the small files alone.
+        // Data without checkpoints still ranks above a directory that has only `meta/ID`.
         usedAtMs.set(key, Math.max(found?.modifiedMs ?? Number(kind === 'data'), usedAtMs.get(key) ?? 0))
       }
   return (id: PartitionId): PartitionFiles => {

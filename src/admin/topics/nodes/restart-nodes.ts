@@ -200,7 +200,7 @@ export async function restartNodes(
     throw new CodedError('NOT_YET', detail, {outcome: 'unknown', hint})
   }
   for (const group of groups) {
-    // Objections that were overruled just now are not worth waiting for.
+    // With --force, the first group is not checked again: that would wait 10 s for objections that the operator has just overruled.
     if (rows.length > 0 || forced.length === 0) await refuseLoss(session, group, forced)
     // All restarts of the group must end before a failure is reported.
     for (const end of await Promise.allSettled(group.map((each) => restart(each, rows.length)))) {
