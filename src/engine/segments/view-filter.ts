@@ -1,5 +1,5 @@
 /** Filters a part by conditions that its columns do not answer: those on ids and on words. The columns get the rest. */
-import {type Condition, conditionsOf, type Filter, isGroup} from '../../entity/document.js'
+import {type Condition, conditionsOf, type Filter, isGroup, type WordCondition} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {
@@ -22,7 +22,7 @@ import type {EngineSchema} from './schema.js'
 import {Tail} from './tail.js'
 import {matchesAmong, rowsPassing} from './tail-filter.js'
 
-/** Returns the live rows of each view that pass. Errors: PARAM_ERROR for a field that was dropped; those of `textPartOf`. */
+/** Returns the live rows of each view that pass. Errors: PARAM_ERROR for a field that was dropped; those of `textPartOf` and `requireAnalyser`. */
 export async function passingRows(
   views: readonly PartView[],
   filter: Filter,
@@ -55,6 +55,7 @@ async function mixedRows(view: PartView, filter: Filter, schema: EngineSchema, p
     if (conditionsOf(whole).every(isOfColumn)) return rowsInBoth(rows, (await view.matching(whole, pause)).bitmap)
     if (isGroup(part)) return null
     if (!isWords(part)) return rowsWithIds(view, rows, part, pause)
+    requireAnalyser(schema, part)
     const found = rowsInBoth(rows, await rowsWithWords(textPartOf(view, schema, part.field), part, pause))
     if (part.operator !== 'HAS PHRASE') return found
     const hasPhrase = wordsTest(part)
@@ -62,6 +63,13 @@ async function mixedRows(view: PartView, filter: Filter, schema: EngineSchema, p
     return rowsPassing(found, textAt, (text) => hasPhrase(String(text)), pause)
   }
   return rowSetOf(await matchesAmong(view.live?.bitmap ?? fullBitmap(view.count), filter, meeting))
+}
+
+/** The words of one analyser mean nothing in the index of another. By `replaced`, a router retries when it has caught up. */
+function requireAnalyser({texts}: EngineSchema, {field, analyser}: WordCondition): void {
+  if (!texts.some((column) => column.field === field && column.analyser !== analyser)) return
+  const detail = `the router and the partition have different analysers for field:[${field}], repeat later`
+  throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true, facts: {replaced: true}})
 }
 
 async function rowsWithIds({part, count}: PartView, rows: Bitmap, condition: Condition, pause: TaskPause) {
@@ -94,5 +102,5 @@ export function textPartOf(
 
 export function notBuiltYet(field: string): CodedError {
   const reason = `IndexError: Index not trained: the index of ${field} is being built, repeat later`
-  return new CodedError('SEARCH_ENGINE_ERR', reason, {retryable: true})
+  return new CodedError('SEARCH_ENGINE_ERR', reason, {retryable: true, facts: {isBuilding: true}})
 }

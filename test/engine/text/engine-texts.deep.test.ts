@@ -119,6 +119,16 @@ describe('a full-text search', () => {
     await expect(found('w1', {topK: 10_001})).rejects.toThrow(/at most 10000/)
   })
 
+  it('refuses a filter by the words of another analyser than that of the index', async () => {
+    titled('running shoes')
+    const filterBy = (analyser: 'basic' | 'english'): Filter => ({
+      operator: 'AND',
+      conditions: [{field: 'title', operator: 'HAS ANY WORD', value: 'running', analyser}],
+    })
+    expect(await found('shoes', {filter: filterBy('basic')})).toEqual([0])
+    await expect(found('shoes', {filter: filterBy('english')})).rejects.toMatchObject({facts: {replaced: true}})
+  })
+
   it('is refused until an index that is added to documents is built', async () => {
     const bare = spaceOf([{name: 'title', type: 'string'}, indexed('number', 'integer'), vectorField(4, 'HNSW')])
     await Promise.all([engine.close(), model.close()])
