@@ -46,7 +46,8 @@ export function outcomeOf<T>(partition: PartitionId, asked: Promise<T>): Promise
 /**
  * Returns the answers, and a report of the partitions that failed. If there is no answer, it throws the first error or,
  * for writes, the first error after which the write may have happened. A read is also not partly answered if other
- * partitions have replaced one that failed: they have its documents.
+ * partitions have replaced one that failed: they have its documents. Nor while one still builds a text index, because
+ * clients wait for that by repeating the read until it succeeds.
  */
 export function partialAnswers<T>(
   outcomes: readonly ItemOutcome<T>[],
@@ -65,8 +66,8 @@ export function partialAnswers<T>(
   const [first] = failed
   if (first === undefined) return {answers, failure: {}}
   const mayHaveHappened = ({error}: {error: CodedError}) => of === 'writes' && error.outcome === 'unknown'
-  const replaced = of === 'reads' ? failed.find(({error}) => isReplaced(error)) : undefined
-  if (replaced !== undefined) throw replaced.error
+  const fatal = of === 'reads' ? failed.find(({error}) => isReplaced(error) || error.facts.isBuilding) : undefined
+  if (fatal !== undefined) throw fatal.error
   if (answers.length === 0) throw (failed.find(mayHaveHappened) ?? first).error
   notes?.partFailed(first.error.message)
   const reports = failed.map((outcome) => ({

@@ -1,6 +1,7 @@
 /** Calls to partitions whose servers are dead, slow, outdated or late, with real rpc servers and a real etcd. */
 import {setMaxListeners} from 'node:events'
 import {afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished} from 'vitest'
+import {notBuiltYet} from '../../src/engine/segments/view-filter.js'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
 import {ReplicaState} from '../../src/entity/partition.js'
 import type {RequestContext} from '../../src/entity/request.js'
@@ -532,6 +533,15 @@ describe('a call to several partitions', () => {
       answers: [10, 30],
       failure: {failed_partitions: [{partition_id: 2, code: 5, msg: 'timeout:slow'}]},
     })
+  })
+
+  test('fails a read while one partition still builds its text index', () => {
+    const outcomes = [
+      {partition: pid(1), answer: 10},
+      {partition: pid(2), error: notBuiltYet('title')},
+    ]
+    expect(() => partialAnswers(outcomes, 'reads')).toThrow('is being built')
+    expect(partialAnswers(outcomes, 'writes').answers).toEqual([10])
   })
 
   test('fails with the first error when all partitions fail', async () => {
