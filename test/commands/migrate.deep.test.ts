@@ -231,6 +231,30 @@ test('a refused creation does not make a later space of that name its own; anoth
   await source.ask('DELETE', '/dbs/logs/spaces/later')
 })
 
+test('another analyser is followed, and a field that has become dynamic', async () => {
+  const path = '/dbs/logs/spaces/notes'
+  const indexOf = (analyzer: string) => ({name: 'words', type: 'FTS', field_name: 'text', params: {analyzer}})
+  const create = (dynamic: boolean) => {
+    const fields = [
+      {name: 'text', type: 'string'},
+      {name: 'rest', type: 'json', dynamic},
+    ]
+    const space = {name: 'notes', partition_num: 1, replica_num: 1, fields, indexes: [indexOf('basic')]}
+    return source.ask('POST', '/dbs/logs/spaces', space)
+  }
+  await create(false)
+  expect((await migrate('logs')).code).toBe(0)
+  await source.ask('DELETE', path)
+  await create(true)
+  expect((await migrate('logs')).code).toBe(0)
+  expect(JSON.stringify(await target.ask('GET', path))).toContain('"dynamic":true')
+  await source.ask('DELETE', `${path}/indexes/words`)
+  await source.ask('POST', `${path}/indexes`, {indexes: [indexOf('english')]})
+  expect((await migrate('logs')).code).toBe(0)
+  expect(await target.ask('GET', `${path}/indexes`)).toMatchObject({indexes: [indexOf('english')]})
+  await source.ask('DELETE', path)
+})
+
 test.each([
   ['show', 'json'],
   ['show', 'yaml'],

@@ -165,21 +165,23 @@ function planSpace(
 /** All of a definition that cannot be changed while the documents stay. */
 function shapeOf({fields, partition_rule: rule}: Pick<SpaceDefinition, 'fields' | 'partition_rule'>): string {
   const shapes = fields.map((field) => {
-    const {name, dimension, format, nullable = false} = field
+    const {name, dimension, format, nullable, dynamic} = field
     const type = fieldTypeOf(field)
-    return stringifyJson([name, type, type === FieldType.vector ? [dimension, isNormalised(format)] : nullable])
+    const traits = type === FieldType.vector ? [dimension, isNormalised(format)] : [!nullable, !dynamic]
+    return stringifyJson([name, type, traits])
   })
   return stringifyJson([shapes.sort(), rule?.field ?? null])
 }
 
-/** Indexes that only the target has are kept, as are other types and parameters. One with another metric is replaced. */
+/** Indexes that only the target has are kept, as are other types and parameters. One with another metric or analyser is replaced. */
 function newIndexes({fields, indexes = []}: SpaceDefinition, present: SpaceRow): MasterRequest[] {
   const subject = ({type, field_name, field_names}: IndexSpec) =>
     stringifyJson([type === 'FTS', field_names ?? field_name])
+  const meaning = ({type, params}: IndexSpec) => (type === 'FTS' ? (params?.analyzer ?? 'basic') : params?.metric_type)
   const {db, name: space, record} = present
   return mergedIndexes(fields, indexes).flatMap((index) => {
     const old = record.indexes?.find((other) => subject(other) === subject(index))
-    if (old !== undefined && old.params?.metric_type === index.params?.metric_type) return []
+    if (old !== undefined && meaning(old) === meaning(index)) return []
     const [step, path] = [`add index ${index.name} to ${db}/${space}`, `${spacePath(db, space)}/indexes`]
     const addition = {action: 'migrate', step, method: 'POST', path, body: {indexes: [index]}} as const
     return old === undefined ? [addition] : [dropIndex(present, old.name), addition]
