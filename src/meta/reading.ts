@@ -4,7 +4,7 @@
  * The first read determines the revision, and every later read uses the same one, so all results of one reading are
  * consistent. Reads never change anything, so code that is given only a reading cannot write.
  */
-import type {Keys} from './keys.js'
+import {Keys} from './keys.js'
 import type {KeyValue, RangeOptions, Snapshot} from './store.js'
 
 export interface MetaReading {
@@ -38,6 +38,21 @@ export async function keyValuesUnder(meta: MetaReading, prefix: string): Promise
 /** Everything of the cluster, by key. */
 export async function clusterKeyValues(meta: MetaReading): Promise<Map<string, KeyValue>> {
   return new Map((await keyValuesUnder(meta, meta.keys.all)).map((kv) => [kv.key, kv]))
+}
+
+/** Enough to find the clusters without reading all keys of a large one. */
+const keysMax = 20_000
+
+/** The clusters that the first of these keys belong to. Keys of other programs, which may use the same etcd, are skipped. */
+export async function clusterNames(kvs: AsyncIterable<KeyValue> | Iterable<KeyValue>): Promise<string[]> {
+  const names = new Set<string>()
+  let count = 0
+  for await (const {key} of kvs) {
+    const [, name = ''] = key.split('/')
+    if (!names.has(name) && new Keys(name).parse(key).kind !== 'unknown') names.add(name)
+    if (++count === keysMax) break
+  }
+  return [...names]
 }
 
 /** The part of a store that a reading needs. Every answer has the revision at which it was read. */

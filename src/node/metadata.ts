@@ -1,10 +1,13 @@
 /** Opens the metadata of a node: its own store if it is a master, otherwise that of the masters. */
 import {join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
+import {sentence} from '../entity/sentence.js'
 import type {Env} from '../env/env.js'
 import {CodedError} from '../errors/coded-error.js'
 import {platformError} from '../errors/platform-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
+import {Keys} from '../meta/keys.js'
+import {clusterNames} from '../meta/reading.js'
 import type {MetaStore} from '../meta/store.js'
 import {assertPortsFree} from '../ps/server/ports.js'
 import {etcdAccess} from './etcd-address.js'
@@ -23,14 +26,28 @@ export interface MetadataOptions extends Pick<NodeParts, 'config' | 'env' | 'env
   readonly master: MasterConfig | null
 }
 
-/** The caller closes the store, and the stack stops the server behind it. */
+/** The caller closes the store, and the stack stops the server behind it. Errors: CONFIG_ERROR. */
 export async function openMetadata(stack: StartStack, options: MetadataOptions): Promise<MetaStore> {
   const {config, env, environment, hasConfigFile, master} = options
   if (master === null || config.global.self_manage_etcd) return new EtcdStore(await etcdAccess(env.disk, config), env)
   const hasEtcdBinary = (await findEtcd(environment, env.disk)) !== null
   const existing = await existingMetadata(env, config, master)
   const choice = chooseMetadata({config, hasConfigFile, hasEtcdBinary, existing})
-  return choice === 'embedded' ? openEmbedded(stack, options, master) : openManaged(stack, options, master)
+  const store = await (choice === 'embedded' ? openEmbedded : openManaged)(stack, options, master)
+  // A store that does not answer yet is waited for by the master.
+  const others = await otherClusters(store, new Keys(config.global.name), stack.signal).catch(() => [])
+  if (others.length === 0) return store
+  await store.close()
+  const detail = sentence`the metadata of this master belongs to cluster ${others.join(', ')}, but the configuration is for cluster ${config.global.name}`
+  throw new CodedError('CONFIG_ERROR', detail, {
+    hint: sentence`Correct global.name, or set global.data to another directory.`,
+  })
+}
+
+/** Empty if this cluster has records. Otherwise the master would begin a second, empty cluster beside the others. */
+async function otherClusters(store: MetaStore, keys: Keys, signal: AbortSignal): Promise<string[]> {
+  if ((await store.count(keys.all, {signal})) > 0) return []
+  return clusterNames((await store.range('/', {keysOnly: true, signal})).kvs)
 }
 
 async function openEmbedded(stack: StartStack, {config, env, fail}: MetadataOptions, master: MasterConfig) {

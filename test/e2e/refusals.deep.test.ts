@@ -81,6 +81,26 @@ describe('a start is refused', () => {
     expect((await start('master', home)).output).toContain('has the metadata of master m10, not of m1')
   })
 
+  it.each([
+    ['etcd', {}],
+    ['the embedded store', noEtcd],
+  ])('with another global.name than the metadata in %s has', async (label, environment) => {
+    const [api_port = 0, etcd_peer_port = 0, etcd_client_port = 0] = await freePorts(3)
+    const {conf} = await configure(label, {api_port, etcd_peer_port, etcd_client_port})
+    const text = await readFile(conf, 'utf8')
+    const master = new NodeProcess('master', ['master', '--conf', conf], environment)
+    const startAs = async (name: string) => {
+      await writeFile(conf, text.replace('name = "test"', `name = "${name}"`))
+      master.start()
+      return master.whenReady().finally(() => master.end())
+    }
+    await startAs('test')
+    await expect(startAs('other')).rejects.toThrow(
+      'belongs to cluster test, but the configuration is for cluster other',
+    )
+    await startAs('test')
+  })
+
   it('with the metadata in a later data directory', async () => {
     const [api_port = 0, etcd_peer_port = 0, etcd_client_port = 0] = await freePorts(3)
     const later = join(cluster.directory, 'later')
