@@ -233,6 +233,17 @@ describe('meta undo', () => {
     expect([code, body.error?.hint]).toEqual([6, expect.stringContaining('--force=place')])
   })
 
+  test('has nothing to undo for a router that started after the backup, because a restore leaves its record', async () => {
+    const [file, key] = [join(home, 'routers.backup'), 'vearchctl/routers/10.0.0.9:9001']
+    expect((await command('meta backup', file)).code).toBe(0)
+    const store = new EtcdStore({endpoints: [etcd.endpoint]}, systemEnv(silentLog))
+    await store.transact({then: [{type: 'put', key: `/vearch/${key}`, value: '{"sinceMs":1}'}]})
+    expect((await command('meta restore', file, '-y')).code).toBe(0)
+    expect(await storedAt(key)).toBe('{"sinceMs":1}')
+    await store.transact({then: [{type: 'delete', key: `/vearch/${key}`}]})
+    await store.close()
+  })
+
   test('says so if it undoes only the last part of a command', async () => {
     const file = join(home, 'many-aliases.backup')
     const names = Array.from({length: 130}, (_, at) => `many${at}`)

@@ -61,8 +61,8 @@ interface RecordKind<Parsed> {
   home?(metadata: Metadata, parsed: Parsed): RecordHome
   /** What the key is for and who writes it. */
   purpose(parsed: Parsed): Message
-  /** The record disappears with the lease of its writer, so a restore leaves it out. */
-  readonly livesByLease?: true
+  /** The record describes a process or a task that is running now, so a restore leaves it alone. */
+  readonly isTransient?: true
   /** The record has free text of users (`desc`, `reason`) or a place outside the cluster, which redaction hides. */
   readonly hasRemarks?: true
   /** JSON by default. */
@@ -91,7 +91,7 @@ const recordKinds = {
     prefix: ({serverPrefix}) => serverPrefix,
     home: ({servers}, {id}) => ({map: servers, id}),
     purpose: ({id}) => say('why.key.server', {node: id}),
-    livesByLease: true,
+    isTransient: true,
     fields: serverFields,
     ownFields: leaves('deleted_file'),
     columns: 'ip rpc_port raft_heartbeat_port raft_replicate_port resource_name private p_ids',
@@ -190,7 +190,7 @@ const recordKinds = {
     prefix: ({routerPrefix}) => routerPrefix,
     home: ({routers}, {ip}) => ({map: routers, id: ip}),
     purpose: ({ip}) => say('why.key.router', {ip}),
-    livesByLease: true,
+    isTransient: true,
     value: 'text',
   },
   startedRouter: {
@@ -198,6 +198,7 @@ const recordKinds = {
     prefix: ({startedRouterPrefix}) => startedRouterPrefix,
     home: ({startedRouters}, {address}) => ({map: startedRouters, id: address}),
     purpose: ({address}) => say('why.key.startedRouter', {address}),
+    isTransient: true,
     fields: leaves('command conf unit pid instance version sinceMs'),
     isOwn: true,
     columns: 'conf sinceMs',
@@ -218,7 +219,7 @@ const recordKinds = {
     prefix: ({memberPrefix}) => memberPrefix,
     home: ({members}, {memberId}) => ({map: members, id: memberId}),
     purpose: () => say('why.key.member'),
-    livesByLease: true,
+    isTransient: true,
     fields: leaves(
       'name address api_port etcd_port etcd_peer_port etcd_client_port skip_auth pprof_port monitor_port cluster_state command conf unit pid instance version',
     ),
@@ -234,7 +235,7 @@ const recordKinds = {
     prefix: ({lockPrefix}) => lockPrefix,
     home: ({locks}) => ({list: locks}),
     purpose: ({name, leaseId}) => say('why.key.lock', {name, leaseId}),
-    livesByLease: true,
+    isTransient: true,
     value: 'text',
   },
   deletion: {
@@ -265,15 +266,15 @@ const recordKinds = {
     columns: 'version_id status total_tasks completed_tasks place',
   },
   // A restore leaves it out, because the processes that it names are gone.
-  restart: {name: 'restarts', purpose: () => say('why.key.restart'), livesByLease: true, isOwn: true},
+  restart: {name: 'restarts', purpose: () => say('why.key.restart'), isTransient: true, isOwn: true},
   runningPlan: {
     name: 'running-plans',
     purpose: ({id}) => say('why.key.runningPlan', {id}),
-    livesByLease: true,
+    isTransient: true,
     hasRemarks: true,
     isOwn: true,
   },
-  indexChange: {name: 'index-changes', purpose: () => say('why.key.indexChange'), livesByLease: true, isOwn: true},
+  indexChange: {name: 'index-changes', purpose: () => say('why.key.indexChange'), isTransient: true, isOwn: true},
   lastTransfer: {name: 'transfers', purpose: () => say('why.key.lastTransfer'), isOwn: true},
   notice: {name: 'notices', purpose: () => say('why.key.notice'), hasRemarks: true, isOwn: true},
   backupSchedule: {
@@ -294,7 +295,7 @@ const recordKinds = {
     name: 'duties',
     prefix: ({dutyPrefix}) => dutyPrefix,
     purpose: () => say('why.key.duty'),
-    livesByLease: true,
+    isTransient: true,
     value: 'text',
     isOwn: true,
   },
@@ -370,8 +371,8 @@ export function purposeOf(parsed: ParsedKey): Message {
   return descriptors[parsed.kind].purpose(parsed as never)
 }
 
-export function livesByLease({kind}: ParsedKey): boolean {
-  return descriptors[kind].livesByLease === true
+export function isTransient({kind}: ParsedKey): boolean {
+  return descriptors[kind].isTransient === true
 }
 
 export function hasRemarks({kind}: ParsedKey): boolean {

@@ -1,8 +1,8 @@
 /**
  * Restores the metadata from a backup or a snapshot file.
  *
- * - Records that only running processes can maintain are not touched: servers, routers, members, locks and duties exist
- *   under leases, and would be wrong as soon as they were written.
+ * - Records that only running processes can maintain are not touched: those of servers, routers, members, locks and duties
+ *   would be wrong as soon as they were written. How servers were started is restored only while none is up.
  * - A sequence is never lowered. Otherwise ids that were allocated since the backup would be allocated again.
  * - Accounts are left alone if the file has none, as the copy that commands keep. Every cluster has one.
  * - Records are written first and deleted last, in transactions of at most 128 keys. Each transaction is guarded by
@@ -20,7 +20,7 @@ import type {KeyValue} from '../../../meta/store.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Listing} from '../../session/listing.js'
 import {asWritten} from '../../session/records/metadata-reader.js'
-import {kindOf, livesByLease, type MetaKind} from '../../session/records/record-kinds.js'
+import {isTransient, kindOf, type MetaKind} from '../../session/records/record-kinds.js'
 import type {Session} from '../../session/session.js'
 import {contentBytes} from '../../session/text-file.js'
 import {isRedactedUser} from '../../snapshot/bundle/redaction.js'
@@ -63,13 +63,14 @@ export async function restoreFrom(
 export async function prepareRestore(
   live: MetaReading,
   {content, from}: {readonly content: MetaContent; readonly from: string},
-  {only, aliveServers}: RestoreOptions,
+  options: RestoreOptions,
 ): Promise<PreparedChange> {
+  const {aliveServers} = options
   const saved = new Keys(from)
   const wanted = new Map<string, Uint8Array>()
   for (const kv of content.kvs.values()) {
     const key = `${live.keys.all}${kv.key.slice(saved.all.length)}`
-    if (kv.key.startsWith(saved.all) && isRestored(live.keys, key, only)) wanted.set(key, kv.value)
+    if (kv.key.startsWith(saved.all) && isRestored(live.keys, key, options)) wanted.set(key, kv.value)
   }
   if ([...wanted].some(([key, value]) => isRedactedUser(live.keys, key, value))) {
     const hint = sentence`restore a file of vearchctl meta backup, or leave out the users with --only`
@@ -80,7 +81,7 @@ export async function prepareRestore(
   const deletes: Change[] = []
   for await (const before of live.scan(live.keys.all)) {
     const {key} = before
-    if (!isRestored(live.keys, key, only)) continue
+    if (!isRestored(live.keys, key, options)) continue
     const value = wanted.get(key)
     wanted.delete(key)
     if (value === undefined) {
@@ -106,9 +107,10 @@ async function restoreRecords(writer: GuardedWriter, {plan, changes}: PreparedCh
   return {rows, source: null, warnings: []}
 }
 
-function isRestored(keys: Keys, key: string, only: RestoreOptions['only']): boolean {
+function isRestored(keys: Keys, key: string, {only, aliveServers}: RestoreOptions): boolean {
   const parsed = keys.parse(key)
-  if (livesByLease(parsed) || parsed.kind === 'unknown') return false
+  if (isTransient(parsed) || parsed.kind === 'unknown') return false
+  if (parsed.kind === 'startedServer' && aliveServers > 0) return false
   const kind = kindOf(parsed)
   // The name indexes of dbs are restored together with the dbs.
   return only === null || only.some((name) => name === kind || (name === 'dbs' && kind === 'db-names'))
