@@ -7,7 +7,7 @@
  *   commands (`restart-cluster.ts`) can make them at once, or die, and two processes are never stopped together.
  */
 
-import type {NodeId} from '../../../entity/ids.js'
+import {type NodeId, nodeId} from '../../../entity/ids.js'
 import type {RestartStep, RollingRestart} from '../../../entity/routine.js'
 import {sentence} from '../../../entity/sentence.js'
 import {refused} from '../../../errors/coded-error.js'
@@ -54,7 +54,7 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   const {steps, version} = record
   const all = clusterProcesses(snapshot)
   const current = steps[record.at]
-  if (current !== undefined && !hasRestarted(current, all, version)) {
+  if (current !== undefined && !hasRestarted(current, all, version) && !isForgotten(current, snapshot)) {
     const {name} = current
     const now = processOfStep(all, current)
     if (now === undefined) return wait(say('restart.return', {name}))
@@ -82,6 +82,12 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   const asking = rules.isByCommand ? {asked: null, forced: null} : {asked: instance, forced: rules.forced}
   const turn = {steps: steps.with(at, {name, instance}), at, changedMs: snapshot.takenAtMs}
   return {do: 'ask', process, record: {...record, ...turn, ...asking}}
+}
+
+/** Whether it is a partition server that was replaced or forgotten during its turn. Earlier versions record no start. */
+function isForgotten({name, instance}: RestartStep, {metadata}: ClusterSnapshot): boolean {
+  const [, id] = /^node (\d+)/.exec(name) ?? []
+  return id !== undefined && instance !== null && !metadata.startedServers.has(nodeId(Number(id)))
 }
 
 /**
