@@ -15,8 +15,8 @@ export const serversChinese = {
     '它已在运行，进程为 {0}；如果它没有响应，请结束该进程后再启动',
   'the data in {} belongs to {}, who could not open files that root writes':
     '{0} 中的数据属于 {1}，该用户无法打开 root 写入的文件',
-  'start the service, or run this command as its user: sudo -u {} vearchctl node start …':
-    '请启动该服务，或以其用户身份运行此命令：sudo -u {0} vearchctl node start …',
+  'start the service, or run this command as its user: sudo -u {} vearchctl node {} …':
+    '请启动该服务，或以其用户身份运行此命令：sudo -u {0} vearchctl node {1} …',
   'give all files of the node to one user: chown -R {} DIRECTORY': '请将节点的所有文件归于同一用户：chown -R {0} 目录',
   'node {} is not running, and holds nothing; it was at {}': '节点 {0} 没有运行，也没有副本；它曾位于 {1}',
   'start it again there, then run vearchctl node uncordon {}':
@@ -72,6 +72,8 @@ export const serversChinese = {
     '其他 master 仍把此 master 视为 etcd 成员，但它的数据已丢失',
   'give it the name {} and its data directory back. If that is lost, run vearchctl master members remove {} and start it again; if the other masters are no majority, see vearchctl master etcd recover --help':
     '请恢复它的名称 {0} 和数据目录。如果目录已丢失，请运行 vearchctl master members remove {1} 后再次启动；如果其他 master 不足多数，请参见 vearchctl master etcd recover --help',
+  'the metadata of this master belongs to cluster {}, but the configuration is for cluster {}':
+    '此 master 的元数据属于集群 {0}，但配置是针对集群 {1} 的',
   'Correct global.name, or set global.data to another directory.':
     '请更正 global.name，或把 global.data 设为其他目录。',
   'Without this log, its earlier votes are unknown, so it must not run as node {}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID --force=down brings back those without a majority elsewhere, and vearchctl node replace {} --to NEW the others':

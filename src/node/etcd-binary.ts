@@ -21,7 +21,8 @@ export async function findEtcd(environment: Environment, disk: Disk): Promise<st
   const candidates = VEARCH_ETCD_BIN
     ? [VEARCH_ETCD_BIN]
     : PATH.split(delimiter).flatMap((directory) => (directory === '' ? [] : [join(directory, 'etcd')]))
-  for (const candidate of candidates) if (await disk.exists(candidate)) return candidate
+  // As a shell does, it skips directories that this user may not enter.
+  for (const candidate of candidates) if (await disk.exists(candidate).catch(() => false)) return candidate
   return null
 }
 

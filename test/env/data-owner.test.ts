@@ -15,19 +15,19 @@ const isRoot = process.getuid?.() === 0
 const nobody = 65_534
 
 test.skipIf(!isRoot)('root does not start a node whose data belongs to another user', async () => {
-  await expect(assertOwnData([directory, '/no/such/directory'])).resolves.toBeUndefined()
+  await expect(assertOwnData([directory, '/no/such/directory'], 'start')).resolves.toBeUndefined()
   for (const name of ['raft', 'data']) {
     await mkdir(join(directory, name))
     await chown(join(directory, name), nobody, nobody)
   }
-  await expect(assertOwnData([directory])).rejects.toMatchObject({
+  await expect(assertOwnData([directory], 'start')).rejects.toMatchObject({
     errorName: 'DATA_DIR_UNWRITABLE',
     message: expect.stringContaining('belongs to nobody'),
     hint: expect.stringContaining('sudo -u nobody'),
   })
   // Root has already written here.
   await writeFile(join(directory, 'server_meta.txt'), '')
-  await expect(assertOwnData([directory])).resolves.toBeUndefined()
+  await expect(assertOwnData([directory], 'start')).resolves.toBeUndefined()
 })
 
 test('a file that may not be opened is reported with its owner', async () => {

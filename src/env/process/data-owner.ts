@@ -11,7 +11,7 @@ import {CodedError, isError} from '../../errors/coded-error.js'
 const root = 0
 
 /** Errors: DATA_DIR_UNWRITABLE if this process runs as root, and one other user owns everything in one of the directories. */
-export async function assertOwnData(directories: readonly string[]): Promise<void> {
+export async function assertOwnData(directories: readonly string[], command: 'start' | 'restart'): Promise<void> {
   if (process.getuid?.() !== root) return
   for (const directory of directories) {
     const owner = await onlyOwner(directory)
@@ -20,7 +20,7 @@ export async function assertOwnData(directories: readonly string[]): Promise<voi
     throw new CodedError(
       'DATA_DIR_UNWRITABLE',
       sentence`the data in ${directory} belongs to ${user}, who could not open files that root writes`,
-      {hint: sentence`start the service, or run this command as its user: sudo -u ${user} vearchctl node start …`},
+      {hint: sentence`start the service, or run this command as its user: sudo -u ${user} vearchctl node ${command} …`},
     )
   }
 }

@@ -10,6 +10,7 @@ import {type NodeId, nodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Server, StartedServer} from '../../../entity/server.js'
 import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-word.js'
+import {assertOwnData} from '../../../env/process/data-owner.js'
 import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
@@ -53,7 +54,7 @@ const everyMs = 250
 
 /**
  * Groups the servers that may be down together. Each name is a node id or a configuration file. Errors: NOT_FOUND if a server does
- * not run; USAGE if it runs on another machine; CONFIG_ERROR; GUARD_FAILED.
+ * not run; USAGE if it runs on another machine; CONFIG_ERROR; DATA_DIR_UNWRITABLE; GUARD_FAILED.
  */
 export async function restartsOf(
   session: Session,
@@ -150,6 +151,7 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
     throw refused(detail, 'it cannot be restarted with one configuration file; stop it and start it again')
   }
   requireConfig(await readConfig(session.env, conf))
+  await assertOwnData([directory], 'restart')
   const output = await outputFileOf(running.pid)
   const start = {words, output, waitMs: session.options.timeoutMs, defaults: server ? labelVariables(server) : {}}
   return {conf, start, node, process: running}

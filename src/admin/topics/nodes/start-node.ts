@@ -90,7 +90,7 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
   const roles = request.roles.filter((role) => role !== 'master' || !request.process)
   const {config: whole, loaded} = await effectiveConfig(env, request, hooks)
   const config = request.process === null ? whole : processConfig(whole, request.process)
-  await assertOwnData(config.global.data)
+  await assertOwnData(config.global.data, 'start')
   // The modules of a node are loaded only after the configuration has been found valid.
   const [{startNode}, {ClusterConsole}] = await Promise.all([
     import('../../../node/cluster-node.js'),
