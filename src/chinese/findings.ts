@@ -264,8 +264,8 @@ export const findingsChinese = {
   'no router is running, so clients cannot reach the documents[; {placeholder} stands for the configuration file of the cluster]':
     '没有运行中的路由节点，客户端无法访问文档[；{placeholder} 代表集群的配置文件]',
   'server did not open a replica that it has': '服务器没有打开它已有的副本',
-  'A server opens the replicas that the metadata lists for it when it starts. If the record was wrong or missing at that moment, the data stays on its disk, closed. Restart the server: that loses nothing.':
-    '服务器在启动时打开元数据为其列出的副本。如果当时记录有误或缺失，数据会留在磁盘上而不被打开。请重启该服务器：不会丢失任何数据。',
+  'A server opens the replicas that the metadata lists for it when it starts. If the record was wrong or missing at that moment, the data stays on its disk, closed. Restart the server: that loses nothing. If access to a file is denied, give the data directory to the user of the server with `chown -R`; the server then opens the replica by itself.':
+    '服务器在启动时打开元数据为其列出的副本。如果当时记录有误或缺失，数据会留在磁盘上而不被打开。请重启该服务器：不会丢失任何数据。如果访问某个文件被拒绝，请用 `chown -R` 把数据目录交给该服务器的用户；之后服务器会自行打开副本。',
   'node {node} serves its replica again when its data of an earlier version is converted: {progress}':
     '节点 {node} 正在转换旧版本的数据，完成后其副本即恢复服务：{progress}',
   'node {node} cannot open its replica: {error}': '节点 {node} 无法打开其副本：{error}',

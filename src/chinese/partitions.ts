@@ -14,6 +14,8 @@ export const partitionsChinese = {
   'node {} has a copy in quarantine, with {}': '节点 {0} 的隔离区中有一份副本，有 {1}',
   'to restore the checkpoint without the later writes, move {} elsewhere':
     '要只恢复检查点而不含其后的写入，请把 {0} 移到别处',
+  'node {} cannot open its replica, which may still have all documents: {}':
+    '节点 {0} 无法打开其副本，该副本可能仍有全部文档：{1}',
   'node {} is down and may still have all documents; first try to bring it back: {}':
     '节点 {0} 已下线，可能仍有全部文档；请先尝试让它恢复：{1}',
   'node {} was replaced; if its old data directory still exists, first start a server on it':

@@ -1,4 +1,4 @@
-import {rm} from 'node:fs/promises'
+import {rename, rm, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {NodeProcess} from '../harness/cluster.js'
@@ -81,6 +81,33 @@ describe('the data of a replica', () => {
     const query = {db_name: 'db', space_name: 'solo', document_ids: ['only']}
     expect(await cluster.ask('POST', '/document/query', query)).toMatchObject({total: 1})
     await cluster.ask('DELETE', '/dbs/db/spaces/solo')
+  })
+
+  test('cannot be opened, is not damaged, and is the only copy: it is not given up', async () => {
+    const {cluster, operator} = under
+    const index = {name: 'v', type: 'FLAT', params: {metric_type: 'L2'}}
+    const fields = [{name: 'v', type: 'vector', dimension: 2, index}]
+    await cluster.ask('POST', '/dbs/db/spaces', {name: 'closed', partition_num: 1, replica_num: 1, fields})
+    const space = {db_name: 'db', space_name: 'closed'}
+    await cluster.ask('POST', '/document/upsert', {...space, documents: [{_id: 'only', v: [1, 1]}]})
+    const listed = await operator.run('partitions', 'list', '--space', 'db/closed', '--output', 'json')
+    const [{id = 0} = {}] = (JSON.parse(listed.stdout) as {data: readonly {id: number}[]}).data
+    const [holder = first()] = await under.holders(id)
+    const checkpoints = join(holder.data, 'data', String(id), 'checkpoints')
+    await holder.process.end()
+    // Root may open any file, so a file in the place of a directory stands for a denied access.
+    await rename(checkpoints, `${holder.data}.away`)
+    await writeFile(checkpoints, '')
+    holder.process.start()
+    const {stdout} = await operator.says(['why', 'partition', String(id)], /ENOTDIR|EEXIST/)
+    expect(stdout).not.toContain('--empty')
+    const {stderr} = await operator.run('partitions', 'restore', String(id), '--empty', '--yes')
+    expect(stderr).toContain('may still have all documents')
+    await rm(checkpoints)
+    await rename(`${holder.data}.away`, checkpoints)
+    await operator.isHealthyAfter('the directory is back')
+    expect(await cluster.ask('POST', '/document/query', {...space, document_ids: ['only']})).toMatchObject({total: 1})
+    await cluster.ask('DELETE', '/dbs/db/spaces/closed')
   })
 
   test('has one damaged record in the log of one of two servers: nothing is lost', async () => {

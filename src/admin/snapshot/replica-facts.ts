@@ -81,6 +81,11 @@ export function damagedReplicas(observed: ObservedPartition): readonly RunningRe
   return running(observed).filter(({info}) => /corrupt/i.test(info.error ?? ''))
 }
 
+/** The replicas that are closed for another reason than damage, such as a denied access. They may have all documents. */
+export function closedUndamaged(observed: ObservedPartition): readonly RunningReplica[] {
+  return running(observed).filter((replica) => replica.info.error && !damagedReplicas(observed).includes(replica))
+}
+
 /**
  * Whether the server still serves the replica although its files were deleted. It has them open, so the documents can be
  * read and copied until it stops; then they are lost.

@@ -12,6 +12,7 @@ import {messageText} from '../../../src/admin/messages/message.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import {ReplicaState} from '../../../src/entity/partition.js'
 import {damagedLog} from '../../../src/entity/report.js'
+import {invalidInfo} from '../../../src/ps/replica/partition-info.js'
 import {type ClusterFixture, fixture, infoOf, keys, nowMs, statsOf} from '../cluster-fixture.js'
 
 type Change = (cluster: ClusterFixture) => void
@@ -181,6 +182,18 @@ test('an old copy in quarantine is not offered while a restart would open the on
   const offered = commands(whyPartition(snapshot, partitionId(1), [copy]))
   expect(offered).toEqual(['vearchctl node restart FILE  # on 10.0.0.3'])
   expect(findingsOf(checkOf('VC139'), snapshot).map(({severity}) => severity)).toEqual(['critical'])
+})
+
+test.each([
+  ["EACCES: permission denied, open '/my data/1'", "ls -ld '/my data/1'  # on 10.0.0.3"],
+  ['EIO: i/o error, read', 'vearchctl node logs 3'],
+  ['data_corrupt: a checksum is wrong', 'vearchctl partitions restore 1 --empty'],
+])('an only replica that is closed with "%s" leads to: %s', (error, next) => {
+  const snapshot = fixture((cluster) => {
+    cluster.keepOnly(3, 1)
+    cluster.putInfo(3, invalidInfo(partitionId(1), nodeId(3), error))
+  })
+  expect(commands(whyPartition(snapshot, partitionId(1), []))).toEqual([next])
 })
 
 test('the only copy of a partition, whose files were deleted, is explained with the command that saves it', () => {

@@ -18,7 +18,7 @@ export const vc139 = doctorCheck({
   severity: 'warning',
   title: 'server did not open a replica that it has',
   explanation:
-    'A server opens the replicas that the metadata lists for it when it starts. If the record was wrong or missing at that moment, the data stays on its disk, closed. Restart the server: that loses nothing.',
+    'A server opens the replicas that the metadata lists for it when it starts. If the record was wrong or missing at that moment, the data stays on its disk, closed. Restart the server: that loses nothing. If access to a file is denied, give the data directory to the user of the server with `chown -R`; the server then opens the replica by itself.',
   needs: ['metadata', 'nodes'],
   *check(snapshot) {
     for (const observed of servingPartitions(snapshot)) {

@@ -3,6 +3,7 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {sameNodes} from '../../../entity/partition.js'
 import {damagedLog} from '../../../entity/report.js'
+import {shellWord} from '../../../entity/shell-word.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {
   hasLeader,
@@ -23,13 +24,14 @@ import {fullResources} from '../../snapshot/states/conditions.js'
 import {contactWith} from '../../snapshot/states/node-state.js'
 import {type BlockedPort, blockedPortsOf} from '../../snapshot/states/symptoms.js'
 import {raisedFileLimit, restartCommand, startCommand} from './server-commands.js'
+import {on} from './start-commands.js'
 
 /**
  * For a replica that a server has on its disk and does not serve; null if there is no remedy, or if the replica is served.
  *
  * A server that may not open enough files names the setting, and is started again with a higher limit. A server that has lost a
  * part of its log names the command itself. That is meant for a partition without a leader, because a leader restores the replica.
- * If most replicas have a damaged log, none will be elected.
+ * If most replicas have a damaged log, none will be elected. For a denied access, the command shows the file's owner.
  */
 export function replicaRemedy(
   observed: ObservedPartition,
@@ -43,6 +45,9 @@ export function replicaRemedy(
     return `vearchctl partitions restore ${observed.id}`
   const [, files = null] = /may have (\d+) files open.*LimitNOFILE/.exec(replica.info?.error ?? '') ?? []
   if (files !== null) return raisedFileLimit(replica.node, Number(files), snapshot)
+  const [, denied] = /\b(?:EACCES|EPERM): [^']*'([^']+)'/.exec(replica.info?.error ?? '') ?? []
+  const machine = snapshot.metadata.servers.get(replica.node)?.value.ip ?? ''
+  if (denied !== undefined) return on(machine, `ls -ld ${shellWord(denied)}`)
   return awaitsRestart(replica) ? restartCommand(replica.node, snapshot) : null
 }
 

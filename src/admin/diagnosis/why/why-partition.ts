@@ -13,6 +13,7 @@ import {
 import {isOvertaken, recordsAsOf} from '../../snapshot/overtaken-records.js'
 import {type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
 import {
+  closedUndamaged,
   damagedSpaceOf,
   emptiedPartitions,
   hasReport,
@@ -86,7 +87,8 @@ function lossCauses(
   copies: readonly QuarantineLine[] | null,
 ): Cause[] {
   const {id, listing} = observed
-  if (listing === null || !lacksDocuments(observed) || listedReplicas(observed).some(awaitsRestart)) return []
+  const mayOpen = listedReplicas(observed).some(awaitsRestart) || closedUndamaged(observed).length > 0
+  if (listing === null || !lacksDocuments(observed) || mayOpen) return []
   const [copy] = usableCopies(copies ?? [], observed)
   const next = `vearchctl partitions restore ${id}`
   if (copy !== undefined) {

@@ -35,6 +35,7 @@ import {
 } from '../../snapshot/observed-partition.js'
 import {contentText, type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
 import {
+  closedUndamaged,
   type ListedPartition,
   listedPartition,
   nodesReporting,
@@ -107,7 +108,7 @@ export async function preparePartitionRestore(
   const isLeaderOpen = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
   const instead = isLeaderOpen && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
   const step = `begin ${subject} anew on node ${target}, ${source}${instead}`
-  const objections = isEmpty ? copyObjections(copies) : []
+  const objections = [...closedObjections(observed), ...(isEmpty ? copyObjections(copies) : [])]
   return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null}, objections)
 }
 
@@ -195,6 +196,13 @@ function awayObjections(snapshot: ClusterSnapshot, observed: ObservedPartition):
         : sentence`node ${node} is down and may still have all documents; first try to bring it back: ${start}`
     return {guard: 'down', reason}
   })
+}
+
+function closedObjections(observed: ObservedPartition): Objection[] {
+  return closedUndamaged(observed).map(({node, info}) => ({
+    guard: 'last-copy',
+    reason: sentence`node ${node} cannot open its replica, which may still have all documents: ${info.error ?? ''}`,
+  }))
 }
 
 function copyObjections([copy]: readonly QuarantineLine[]): Objection[] {
