@@ -23,6 +23,11 @@ export function refusesLogin(message: string): boolean {
   return /authentication is not enabled/.test(message)
 }
 
+/** Whether the lease of a request has expired or was revoked. */
+export function isLeaseGone(message: string): boolean {
+  return /requested lease not found/.test(message)
+}
+
 /** Logs in with the first password, and with the second if etcd refuses that. */
 export function withEitherPassword<T>(
   {password = '', secondPassword}: {readonly password?: string; readonly secondPassword?: string},

@@ -12,6 +12,7 @@
  */
 import type {Env} from '../env/env.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
+import {isLeaseGone} from './etcd-refusal.js'
 import type {KeyValue, Lease, LeaseId, MetaStore} from './store.js'
 import {isTemporaryFailure} from './when-reachable.js'
 
@@ -119,7 +120,7 @@ export class LeaseKeeper {
         return
       } catch (thrown) {
         const {message, said} = toCodedError(thrown)
-        const hasExpired = message.includes('requested lease not found')
+        const hasExpired = isLeaseGone(message)
         if (signal.aborted || !(hasExpired || isRetried(thrown))) throw thrown
         if (hasExpired) lease = null
         const fields = {key, reason: message, ...(said.hint === undefined ? {} : {hint: said.hint})}
