@@ -196,12 +196,12 @@ function readSearch(reader: JsonReader): SearchRequest {
 }
 
 export function indexRequest(body: unknown): IndexRequest {
-  const read = (reader: JsonReader) => ({
-    ...spaceNames(reader),
-    partitionId: reader.integer('partition_id', 'uint32') ?? 0,
+  const read = (reader: JsonReader) => {
+    const request = {...spaceNames(reader), partitionId: reader.integer('partition_id', 'uint32') ?? 0}
     // It has no effect, but a value of another type is refused.
-    dropBeforeRebuild: reader.boolean('drop_before_rebuild') ?? false,
-  })
+    reader.boolean('drop_before_rebuild')
+    return request
+  }
   return readWhole(body, 'IndexRequest', read, {ignored: ['limit_cpu', 'describe']})
 }
 
