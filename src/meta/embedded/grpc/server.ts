@@ -33,8 +33,6 @@ export interface Listen {
   readonly host: string
   /** 0 chooses a free port. */
   readonly port: number
-  /** For TLS; plain text if absent. */
-  readonly credentials?: ServerCredentials
   /** If null or absent, whoever reaches the port may read and change everything. */
   readonly login?: Login | null
 }
@@ -70,9 +68,9 @@ export class GrpcServer {
 
   /** Throws PORT_TAKEN, or CONFIG_ERROR if the address does not belong to this host. */
   async start(): Promise<void> {
-    const {host, port, credentials = ServerCredentials.createInsecure()} = this.listen
+    const {host, port} = this.listen
     this.#port = await new Promise<number>((resolve, reject) => {
-      this.#server.bindAsync(`${host}:${port}`, credentials, (failure, bound) => {
+      this.#server.bindAsync(`${host}:${port}`, ServerCredentials.createInsecure(), (failure, bound) => {
         if (failure === null) resolve(bound)
         else reject(cannotListen(`${host}:${port}`, failure))
       })
@@ -164,7 +162,7 @@ export class GrpcServer {
     const member = () => ({
       id: String(this.mvcc.identity.memberId),
       name: 'embedded',
-      clientUrls: [`${this.listen.credentials === undefined ? 'http' : 'https'}://${this.address}`],
+      clientUrls: [`http://${this.address}`],
     })
     return {
       ...refused('Cluster'),
