@@ -63,7 +63,7 @@ export class GrpcServer {
     this.#serve('Lease', this.#lease())
     this.#serve('Cluster', this.#cluster())
     this.#serve('Maintenance', this.#maintenance())
-    this.#server.addService(serviceDefinition('Auth'), this.#auth())
+    this.#serve('Auth', this.#auth())
   }
 
   /** Throws PORT_TAKEN, or CONFIG_ERROR if the address does not belong to this host. */
@@ -97,8 +97,10 @@ export class GrpcServer {
     return `${this.listen.host}:${this.#port ?? this.listen.port}`
   }
 
+  /** Adds the refusals of the methods that need an etcd. Only Auth can be called without a login. */
   #serve(name: ServiceName, service: UntypedServiceImplementation): void {
-    this.#server.addService(serviceDefinition(name), this.#access.guard(service))
+    const whole = {...refused(name), ...service}
+    this.#server.addService(serviceDefinition(name), name === 'Auth' ? whole : this.#access.guard(whole))
   }
 
   #header(revision: number = this.mvcc.revision): WireHeader {
@@ -164,10 +166,7 @@ export class GrpcServer {
       name: 'embedded',
       clientUrls: [`http://${this.address}`],
     })
-    return {
-      ...refused('Cluster'),
-      MemberList: unary(() => ({header: this.#header(), members: [member()]})),
-    }
+    return {MemberList: unary(() => ({header: this.#header(), members: [member()]}))}
   }
 
   #maintenance(): UntypedServiceImplementation {
@@ -184,16 +183,11 @@ export class GrpcServer {
         raftTerm: identity.term,
       }
     }
-    return {
-      ...refused('Maintenance'),
-      Status: unary(status),
-      Alarm: unary(() => ({header: this.#header()})),
-    }
+    return {Status: unary(status), Alarm: unary(() => ({header: this.#header()}))}
   }
 
   #auth(): UntypedServiceImplementation {
     return {
-      ...refused('Auth'),
       Authenticate: unary<{name: string; password: string}>(async ({name, password}, call) => ({
         token: await this.#access.authenticate(name, password, call.getPeer().replace(/:\d+$/, '')),
         header: this.#header(),
