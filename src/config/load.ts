@@ -17,7 +17,7 @@ import type {ConfigKey, Reading} from './key.js'
 import type {ConfigFinding, ConfigValue, LoadedConfig, Origin} from './loaded.js'
 import {portClashes} from './ports.js'
 import {type SectionName, schema} from './schema.js'
-import {tomlLines} from './toml-lines.js'
+import {tomlPlaces} from './toml-lines.js'
 import {parseToml, plainToml, type TomlFault} from './toml-syntax.js'
 import {WrittenFile, type WrittenSection, type WrittenValue} from './written.js'
 
@@ -25,7 +25,7 @@ import {WrittenFile, type WrittenSection, type WrittenValue} from './written.js'
 export function loadConfig(text: string, path: string, {isStrict = false} = {}): LoadedConfig {
   const {content, fault} = parseToml(text)
   if (fault !== null) return {path, config: null, values: [], findings: [syntaxFault(fault)]}
-  const loader = new Loader(new WrittenFile(content, tomlLines(plainToml(text))), isStrict)
+  const loader = new Loader(new WrittenFile(content, tomlPlaces(plainToml(text)).lines), isStrict)
   const config = loader.config()
   const findings = [...loader.file.findings].sort((a, b) => (a.line ?? 0) - (b.line ?? 0))
   const isUsable = findings.every(({severity}) => severity !== 'error')

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest'
-import {tomlLines} from '../../src/config/toml-lines.js'
+import {tomlPlaces} from '../../src/config/toml-lines.js'
 
-test('tomlLines finds the line of every table and key, also after comments, multi-line strings and multi-line lists', () => {
+test('tomlPlaces finds the line of every table and key, also after comments, multi-line strings and multi-line lists', () => {
   const text = `# [not] = "a table"
 title = "x" # title = 2
 
@@ -31,7 +31,7 @@ inline = {one = 1, two = {three = [1, 2]}}
 points = [{x = 1},
   {x = 2}]
 `
-  const lines = tomlLines(text)
+  const lines = tomlPlaces(text).lines
   const at = (path: string) => lines.get(path)
   expect(at('title')).toBe(2)
   expect(at('global')).toBe(4)
@@ -49,7 +49,7 @@ points = [{x = 1},
   expect(at('ps.points[1].x')).toBe(28)
 })
 
-test('tomlLines returns for any text, valid or not', () => {
+test('tomlPlaces returns for any text, valid or not', () => {
   for (const text of [
     '[',
     '[[',
@@ -69,6 +69,6 @@ test('tomlLines returns for any text, valid or not', () => {
     'a.b.',
     '[a.',
   ]) {
-    expect(tomlLines(text)).toBeInstanceOf(Map)
+    expect(tomlPlaces(text).lines).toBeInstanceOf(Map)
   }
 })

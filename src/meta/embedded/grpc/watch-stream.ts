@@ -66,7 +66,7 @@ export class WatchStream {
         this.#cancel(request.cancel.watchId)
         break
       case 'progress':
-        this.#report('-1', this.#deliveredRevision())
+        this.#send({watchId: '-1'}, this.#deliveredRevision())
     }
   }
 
@@ -141,14 +141,10 @@ export class WatchStream {
     return Math.min(this.mvcc.revision, ...[...this.#watches.values()].map(({through}) => through))
   }
 
-  #report(watchId: string, revision: number): void {
-    this.#send({watchId}, revision)
-  }
-
   #armProgress(): void {
     this.#progress = this.mvcc.env.clock.after(progressMs, () => {
       for (const {id, options, through} of this.#watches.values()) {
-        if (options.progressNotify) this.#report(id, Math.min(through, this.mvcc.revision))
+        if (options.progressNotify) this.#send({watchId: id}, Math.min(through, this.mvcc.revision))
       }
       this.#armProgress()
     })
