@@ -63,12 +63,6 @@ export function filesMissingFrom(list: readonly FileSummary[], files: readonly F
 
 /** Returns the first file that is missing, changed or unexpected; null if both lists are the same. */
 export function firstDifference(expected: readonly FileSummary[], found: readonly FileSummary[]): string | null {
-  const rest = new Map(found.map((file) => [file.path, file]))
-  for (const {path, bytes, crc} of expected) {
-    const file = rest.get(path)
-    if (file?.bytes !== bytes || file.crc !== crc) return path
-    rest.delete(path)
-  }
-  const [extra] = rest.keys()
-  return extra ?? null
+  const [first] = [...filesMissingFrom(found, expected), ...filesMissingFrom(expected, found)]
+  return first?.path ?? null
 }
