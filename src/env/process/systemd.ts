@@ -46,18 +46,14 @@ export class SystemdUnit {
 }
 
 /** Returns the systemd unit and the pid by which operators can find this process on its host. */
-export async function supervisionOf({
-  pid,
-  ppid,
-  env,
-  platform,
-}: Pick<NodeJS.Process, 'pid' | 'ppid' | 'env' | 'platform'> = process): Promise<Pick<StartedWith, 'unit' | 'pid'>> {
+export async function supervisionOf(): Promise<Pick<StartedWith, 'unit' | 'pid'>> {
+  const {pid, platform} = process
   if (platform !== 'linux') return {pid}
   const [groups, space] = await Promise.all([
     readFile('/proc/self/cgroup', 'utf8').catch(() => ''),
     readlink('/proc/self/ns/pid').catch(() => ''),
   ])
-  const unit = unitIn(groups, {pid, ppid, env})
+  const unit = unitIn(groups, process)
   return {...(unit === null ? {} : {unit}), ...(space === hostProcesses ? {pid} : {})}
 }
 
