@@ -112,12 +112,8 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     const master = roles.includes('master') ? ownMaster(config, masterName) : null
     const tls = config.tls === null ? undefined : await nodeTls(env.disk, config.tls)
     if (tls !== undefined && config.tls !== null) {
-      const stopping = new AbortController()
-      const renewing = renewTls(env, config.tls, tls, stopping.signal)
-      stack.push('tls', () => {
-        stopping.abort()
-        return renewing
-      })
+      const renewing = renewTls(env, config.tls, tls, stack.signal)
+      stack.push('tls', () => renewing)
     }
     await assertPortsFree(env.network, listenHost(config), httpPorts(config, roles, master))
     const monitoring = new Monitoring(env, config)
@@ -158,11 +154,9 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     }
     const instance = process?.startedWith?.instance
     if (instance !== undefined && options.onRestartAsked !== undefined) {
-      const stopping = new AbortController()
-      watchRestartRequest({store, keys, log: env.log}, instance, stopping.signal, options.onRestartAsked).catch(
+      watchRestartRequest({store, keys, log: env.log}, instance, stack.signal, options.onRestartAsked).catch(
         (error: unknown) => env.log.warn('node.restart.unwatched', {error}),
       )
-      stack.push('restart', async () => stopping.abort())
     }
     monitoring.isReady = true
     return {
