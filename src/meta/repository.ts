@@ -40,6 +40,16 @@ export function decodeRecord<T>(value: Uint8Array): T {
   return parseJson(text.decode(value)) as T
 }
 
+/** Null if the bytes are not text. */
+export function exactText(bytes: Uint8Array): string | null {
+  const decoded = new TextDecoder().decode(bytes)
+  return Buffer.from(decoded).equals(bytes) ? decoded : null
+}
+
+export function textOrBase64(bytes: Uint8Array): string {
+  return exactText(bytes) ?? `base64:${Buffer.from(bytes).toString('base64')}`
+}
+
 /** A value that is no JSON object has no fields. */
 export function fieldsIn(value: Uint8Array): Readonly<Record<string, unknown>> {
   try {

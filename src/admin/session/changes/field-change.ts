@@ -7,7 +7,7 @@
  */
 import {Buffer} from 'node:buffer'
 import {isObject, ownField, stringifyJson} from '../../../entity/json.js'
-import {decodeRecord} from '../../../meta/repository.js'
+import {decodeRecord, textOrBase64} from '../../../meta/repository.js'
 
 export interface FieldChange {
   /** For example `partitions[7].replicas`; empty for the whole value. */
@@ -49,8 +49,7 @@ function decoded(value: Uint8Array | null): unknown {
   try {
     return decodeRecord(value)
   } catch {
-    const text = new TextDecoder().decode(value)
-    return Buffer.from(text).equals(value) ? text : `base64:${Buffer.from(value).toString('base64')}`
+    return textOrBase64(value)
   }
 }
 

@@ -8,13 +8,13 @@
 
 import {tally} from '../../../entity/maps.js'
 import {clusterKeyValues, type MetaReading} from '../../../meta/reading.js'
+import {exactText} from '../../../meta/repository.js'
 import {type Plan, planOf, type Step} from '../../plan/plan.js'
 import {decodedText, recordText} from '../../plan/record-text.js'
 import type {Change} from '../../session/changes/guarded-writer.js'
 import {metaKinds} from '../../session/records/record-kinds.js'
 import {metaDifference} from './difference.js'
 import {prepareRestore} from './restoration.js'
-import {exactText} from './show-meta.js'
 
 export interface PatchOptions {
   /** The name of the command, which is shown with the plan. */

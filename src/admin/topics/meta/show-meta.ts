@@ -12,7 +12,7 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
-import {decodeRecord} from '../../../meta/repository.js'
+import {decodeRecord, exactText, textOrBase64} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
@@ -171,14 +171,4 @@ export function shownValue(keys: Keys, key: string, value: Uint8Array): unknown 
 function withoutPasswords(value: unknown): unknown {
   if (!isObject(value)) return value
   return Object.fromEntries(Object.entries(value).filter(([name]) => !/password/i.test(name)))
-}
-
-/** Null if the bytes are not text. */
-export function exactText(bytes: Uint8Array): string | null {
-  const text = new TextDecoder().decode(bytes)
-  return Buffer.from(text).equals(bytes) ? text : null
-}
-
-function textOrBase64(bytes: Uint8Array): string {
-  return exactText(bytes) ?? `base64:${Buffer.from(bytes).toString('base64')}`
 }
