@@ -55,20 +55,17 @@ export function secretKey(basics: Basics<string>): ConfigKey<string> {
 
 export function textsKey(basics: Basics<readonly string[]>, {countMin = 0}: {readonly countMin?: number} = {}) {
   const expects = countMin > 0 ? 'a list of at least one string, without empty ones' : 'a list of strings'
-  const isText = (value: unknown) => typeof value === 'string' && (countMin === 0 || value !== '')
-  return key<readonly string[]>(basics, expects, [], (value) =>
-    Array.isArray(value) && value.length >= countMin && value.every(isText) ? {value} : null,
-  )
+  return patternsKey(basics, {pattern: countMin > 0 ? /./s : /^/, expects, countMin})
 }
 
 /** A list of strings, each of which matches the pattern. */
 export function patternsKey(
   basics: Basics<readonly string[]>,
-  {pattern, expects}: {readonly pattern: RegExp; readonly expects: string},
+  {pattern, expects, countMin = 0}: {readonly pattern: RegExp; readonly expects: string; readonly countMin?: number},
 ) {
   const matches = (value: unknown) => typeof value === 'string' && pattern.test(value)
   return key<readonly string[]>(basics, expects, [], (value) =>
-    Array.isArray(value) && value.every(matches) ? {value} : null,
+    Array.isArray(value) && value.length >= countMin && value.every(matches) ? {value} : null,
   )
 }
 
