@@ -7,6 +7,7 @@ import type {Clock} from '../../env/clock.js'
 import {orAborted} from '../../env/tasks/or-aborted.js'
 import {someAtOnce} from '../../env/tasks/some-at-once.js'
 import {CodedError} from '../../errors/coded-error.js'
+import type {Session} from '../session/session.js'
 
 export interface AskOptions {
   readonly signal: AbortSignal
@@ -33,4 +34,9 @@ export async function within<T>(
 /** The results are in the order of the items. */
 export function each<Item, T>(items: readonly Item[], work: (item: Item) => Promise<T>): Promise<T[]> {
   return someAtOnce(items, atOnceMax, work)
+}
+
+/** As `within`, with the signal and the `--node-timeout` of a session. */
+export function inNodeTime<T>({env, signal, options}: Session, ask: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  return within(ask, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs})
 }

@@ -6,7 +6,7 @@ import {exitCode} from '../../../errors/codes.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {productOfBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
-import {within} from '../../snapshot/asking.js'
+import {inNodeTime} from '../../snapshot/asking.js'
 import type {SpaceName} from '../entities/space-row.js'
 import {cachedSchema, type DocumentSchema, documentSchema} from './document-schema.js'
 import {registeredRouters, routerCalls, routerUrls} from './router-calls.js'
@@ -40,11 +40,10 @@ async function gapsOf(calls: MasterCalls, {reported, ranges}: DocumentSchema): P
 
 /** Tries `fallback` if the usual source is late or cannot be reached. If that has nothing either, the usual source decides. */
 async function withFallback<T>(session: Session, usual: Promise<T>, fallback: () => Promise<T | null>): Promise<T> {
-  const {env, signal, options} = session
   // An interrupted command no longer waits for it.
   usual.catch(() => {})
   try {
-    return await within(() => usual, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs})
+    return await inNodeTime(session, () => usual)
   } catch (thrown) {
     if (!isUnreachable(thrown)) throw thrown
     return (await fallback().catch(() => null)) ?? usual

@@ -4,7 +4,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
-import {within} from '../../snapshot/asking.js'
+import {inNodeTime} from '../../snapshot/asking.js'
 
 /** URLs of the routers that the target names, or else of those that are registered. Errors: GUARD_FAILED, NOT_FOUND. */
 export async function routerUrls(session: Session): Promise<readonly string[]> {
@@ -31,15 +31,13 @@ export async function routerCalls(session: Session, routers: readonly string[]):
 
 /** Whether all of the routers take vectors as base64. One that does not answer counts as if it did not. */
 export async function takeBase64(session: Session, routers: readonly string[]): Promise<boolean> {
-  const {env, signal, options} = session
   const answers = await Promise.all(
     routers.map(async (router) => {
       const calls = await routerCalls(session, [router])
-      const ask = (until: AbortSignal) => calls.call('GET', '/', undefined, until)
-      return within(ask, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs}).catch(() => null)
+      return inNodeTime(session, (until) => calls.call('GET', '/', undefined, until)).catch(() => null)
     }),
   )
-  signal.throwIfAborted()
+  session.signal.throwIfAborted()
   const formatsIn = (data: unknown) => (isObject(data) && Array.isArray(data.vector_formats) ? data.vector_formats : [])
   return answers.every((answer) => formatsIn(answer?.data).includes('base64'))
 }

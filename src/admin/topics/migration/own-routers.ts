@@ -4,7 +4,7 @@ import {isSameSpace} from '../../../entity/space.js'
 import {refused, tolerating} from '../../../errors/coded-error.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import type {Session} from '../../session/session.js'
-import {each, within} from '../../snapshot/asking.js'
+import {each, inNodeTime} from '../../snapshot/asking.js'
 import {routerCalls, routerUrls} from '../documents/router-calls.js'
 import {cachePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
@@ -25,8 +25,7 @@ export async function requireOwnRouters(session: Session, metadata: Metadata, sp
       }
       return null
     }
-    const asking = {signal: session.signal, nodeTimeoutMs: session.options.nodeTimeoutMs}
-    const name = await within(foreign, session.env, asking).catch(tolerating('TIMEOUT', null))
+    const name = await inNodeTime(session, foreign).catch(tolerating('TIMEOUT', null))
     if (name !== null)
       throw refused(
         sentence`router ${router} is not of the cluster at ${metadata.place}: it has another space ${name}`,

@@ -3,7 +3,7 @@ import {isObject} from '../../../entity/json.js'
 import type {RequestRates, ServedBy} from '../../../entity/request-record.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {within} from '../../snapshot/asking.js'
+import {inNodeTime} from '../../snapshot/asking.js'
 import {namesMasters} from '../../snapshot/collect-snapshot.js'
 import {askMasters, unheardIn, unheardWarnings} from './ask-masters.js'
 
@@ -31,9 +31,8 @@ export function rateFigures(rates: Partial<RequestRates> | undefined): RateFigur
 
 /** Every router that is registered. Errors: those of `askMasters`. */
 export async function routerFigures(session: Session): Promise<Listing<RouterFigures>> {
-  const {env, signal, options} = session
   const ask = (until: AbortSignal) => askMasters(session, '/requests/rates?role=router', {until})
-  const {data, master} = await within(ask, env, {signal, nodeTimeoutMs: options.nodeTimeoutMs})
+  const {data, master} = await inNodeTime(session, ask)
   const rates = isObject(data) && Array.isArray(data.rates) ? (data.rates as readonly (RequestRates & ServedBy)[]) : []
   const rows = [
     ...rates.map((each) => ({address: each.node, ...rateFigures(each)})),
