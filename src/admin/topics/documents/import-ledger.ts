@@ -226,9 +226,7 @@ function keysPathOf(statePath: string): string {
 async function readImportState(disk: Disk, path: string): Promise<ImportState | null> {
   const value = await readTransferState(disk, path)
   if (!isObject(value) || typeof value.rows !== 'number') return null
-  const keys = await disk.open(keysPathOf(path), {readOnly: true}).catch(() => null)
-  const length = (await keys?.size()) ?? 0
-  await keys?.close()
+  const length = (await disk.stat(keysPathOf(path)).catch(() => null))?.bytes ?? 0
   const keyBytes = typeof value.keyBytes === 'number' && value.keyBytes <= length ? value.keyBytes : 0
   return {...(value as unknown as ImportState), keyBytes}
 }
