@@ -35,6 +35,7 @@ export const {max: partitionNumMax} = limits.partitions
 const replicaNumDefault = 3
 const limitedReplicaNum = 3
 export const refreshIntervalMsDefault = 1_000
+export const slowSearchMsDefault = 1_000
 
 /** Returns why the request is not allowed, or null, which means that `planSpace` may be called. */
 export function spaceFault(request: SpaceRequest, limits: {readonly limitedReplicaNum: boolean}): string | null {

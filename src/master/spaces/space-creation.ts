@@ -22,6 +22,7 @@ import {
   refreshIntervalMsDefault,
   type SpacePlan,
   type SpaceRequest,
+  slowSearchMsDefault,
   spaceFault,
 } from '../../entity/space-request.js'
 import {Turns} from '../../env/tasks/turns.js'
@@ -41,7 +42,6 @@ import {claimValue, type SpaceRemoval} from './space-removal.js'
 
 /** Upper bound on the timeout of a creation, whatever the client's timeout is. */
 const creationMsMax = 600_000
-const slowSearchMsDefault = 1_000
 const uuidBytes = 16
 
 /** The documents that a new space begins with. */

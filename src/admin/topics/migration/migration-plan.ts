@@ -11,7 +11,7 @@ import {mergedIndexes} from '../../../entity/index-rules.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {isBeingCreated, type PartitionRange, type Space, type SpaceConfig} from '../../../entity/space.js'
-import {spaceFault} from '../../../entity/space-request.js'
+import {slowSearchMsDefault, spaceFault} from '../../../entity/space-request.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {Objection} from '../../session/changes/proposal.js'
 import {isVearch} from '../../session/product/product.js'
@@ -202,8 +202,6 @@ function newRanges({partition_rule: rule}: SpaceDefinition, present: SpaceRow, {
     ...dropped.filter((old) => !isInTheWay(old)).map(drop),
   ]
 }
-
-const slowSearchMsDefault = 1_000
 
 /** The engine settings that have an effect here; null unless they were changed after the space was created. */
 function changedSettings({id, db_id, refresh_interval: initial}: Space, {keys, others}: Metadata) {
