@@ -1,4 +1,4 @@
-import {rename, rm, writeFile} from 'node:fs/promises'
+import {rename, rm, symlink} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {NodeProcess} from '../harness/cluster.js'
@@ -95,11 +95,11 @@ describe('the data of a replica', () => {
     const [holder = first()] = await under.holders(id)
     const checkpoints = join(holder.data, 'data', String(id), 'checkpoints')
     await holder.process.end()
-    // Root may open any file, so a file in the place of a directory stands for a denied access.
+    // Root may open any file, so a link that points at itself stands for a denied access.
     await rename(checkpoints, `${holder.data}.away`)
-    await writeFile(checkpoints, '')
+    await symlink(checkpoints, checkpoints)
     holder.process.start()
-    const {stdout} = await operator.says(['why', 'partition', String(id)], /ENOTDIR|EEXIST/)
+    const {stdout} = await operator.says(['why', 'partition', String(id)], /ELOOP/)
     expect(stdout).not.toContain('--empty')
     const {stderr} = await operator.run('partitions', 'restore', String(id), '--empty', '--yes')
     expect(stderr).toContain('may still have all documents')
