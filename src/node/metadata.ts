@@ -9,6 +9,7 @@ import {EtcdStore} from '../meta/etcd-store.js'
 import {Keys} from '../meta/keys.js'
 import {clusterNames} from '../meta/reading.js'
 import type {MetaStore} from '../meta/store.js'
+import {whenReachable} from '../meta/when-reachable.js'
 import {assertPortsFree} from '../ps/server/ports.js'
 import {etcdAccess} from './etcd-address.js'
 import {findEtcd} from './etcd-binary.js'
@@ -34,20 +35,23 @@ export async function openMetadata(stack: StartStack, options: MetadataOptions):
   const existing = await existingMetadata(env, config, master)
   const choice = chooseMetadata({config, hasConfigFile, hasEtcdBinary, existing})
   const store = await (choice === 'embedded' ? openEmbedded : openManaged)(stack, options, master)
-  // A store that does not answer yet is waited for by the master.
-  const others = await otherClusters(store, new Keys(config.global.name), stack.signal).catch(() => [])
-  if (others.length === 0) return store
-  await store.close()
-  const detail = sentence`the metadata of this master belongs to cluster ${others.join(', ')}, but the configuration is for cluster ${config.global.name}`
-  throw new CodedError('CONFIG_ERROR', detail, {
-    hint: sentence`Correct global.name, or set global.data to another directory.`,
+  const check = () => requireOwnCluster(store, new Keys(config.global.name), stack.signal)
+  const onRetry = ({message}: CodedError) => env.log.warn('master.start.retry', {error: message})
+  await whenReachable(check, env, onRetry, stack.signal).catch(async (thrown: unknown) => {
+    await store.close()
+    throw thrown
   })
+  return store
 }
 
-/** Empty if this cluster has records. Otherwise the master would begin a second, empty cluster beside the others. */
-async function otherClusters(store: MetaStore, keys: Keys, signal: AbortSignal): Promise<string[]> {
-  if ((await store.count(keys.all, {signal})) > 0) return []
-  return clusterNames((await store.range('/', {keysOnly: true, signal})).kvs)
+/** With another name, the master would begin a second, empty cluster in the same store. Errors: CONFIG_ERROR. */
+async function requireOwnCluster(store: MetaStore, {all, cluster}: Keys, signal: AbortSignal): Promise<void> {
+  if ((await store.count(all, {signal})) > 0) return
+  const others = await clusterNames((await store.range('/', {keysOnly: true, signal})).kvs)
+  if (others.length === 0) return
+  const detail = sentence`the metadata of this master belongs to cluster ${others.join(', ')}, but the configuration is for cluster ${cluster}`
+  const hint = sentence`Correct global.name, or set global.data to another directory.`
+  throw new CodedError('CONFIG_ERROR', detail, {hint})
 }
 
 async function openEmbedded(stack: StartStack, {config, env, fail}: MetadataOptions, master: MasterConfig) {
