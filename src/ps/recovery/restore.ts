@@ -103,10 +103,10 @@ async function fromCheckpoint(
   }
 }
 
-/** A lack of disk space, memory or open files, or a file of a newer version, does not prove that the checkpoint is damaged. */
+/** A lack of disk space, memory, open files or permissions, or a file of a newer version, does not prove that the checkpoint is damaged. */
 function isOfCheckpoint(thrown: unknown): boolean {
   const {code, errorName} = Object(thrown) as {code?: string; errorName?: string}
-  const ofMachine = ['EMFILE', 'ENFILE', 'ENOMEM', 'PARTITION_RESOURCE_EXHAUSTED', 'DATA_TOO_NEW']
+  const ofMachine = ['EMFILE', 'ENFILE', 'ENOMEM', 'EACCES', 'EPERM', 'PARTITION_RESOURCE_EXHAUSTED', 'DATA_TOO_NEW']
   return !isDiskFull(thrown) && !ofMachine.includes(errorName ?? code ?? '')
 }
 
