@@ -95,16 +95,18 @@ test('an upgrade asks the next process when the last is back with its version, a
   expect(move()).toMatchObject({do: 'wait'})
 })
 
-test('a restart waits for a server that has not returned, until that is forgotten', () => {
+test('a restart waits for a server that has not returned, until it has no replicas and a minute has passed', () => {
   const cluster = new ClusterFixture()
-  const key = keys.startedServer(nodeId(9))
-  const steps = [{name: 'node 9', instance: 'old'}]
-  const record: RollingRestart = {version: null, steps, at: 0, asked: 'old', forced: [], sinceMs: 0, changedMs: 0}
-  const move = () => nextMove(record, cluster.snapshot(), {forced: [], isByCommand: false})
-  cluster.records.set(key, {ip: '', rpc_port: 1, data: [], sinceMs: 0, instance: 'old'})
-  expect(move()).toMatchObject({do: 'wait', messages: [{id: 'restart.return'}]})
-  cluster.records.delete(key)
-  expect(move()).toEqual({do: 'end'})
+  const move = (name: string, agoMs: number) => {
+    const snapshot = cluster.snapshot()
+    const turn = {steps: [{name, instance: 'old'}], at: 0, asked: 'old', changedMs: snapshot.takenAtMs - agoMs}
+    return nextMove({...turn, version: null, forced: [], sinceMs: 0}, snapshot, {forced: [], isByCommand: false})
+  }
+  const waiting = {do: 'wait', messages: [{id: 'restart.return'}]}
+  expect(move('node 9', 59_000)).toMatchObject(waiting)
+  expect(move('node 9', 60_000)).toEqual({do: 'end'})
+  cluster.fail(3)
+  expect(move('node 3', 60_000)).toMatchObject(waiting)
 })
 
 /** Returns the next move of a restart of nodes 2 and 3 that has not begun. */

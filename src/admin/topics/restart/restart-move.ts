@@ -18,9 +18,9 @@ import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import {type Message, texts} from '../../messages/message.js'
 import {type Objection, overrule, proposal} from '../../session/changes/proposal.js'
 import {restartIn} from '../../session/records/metadata-reader.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
-import {awaitsLeader} from '../../snapshot/replica-facts.js'
+import {awaitsLeader, heldBy} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {notFollowing} from '../../snapshot/states/symptoms.js'
 import {runningBackups} from '../tasks/list-tasks.js'
@@ -54,7 +54,7 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   const {steps, version} = record
   const all = clusterProcesses(snapshot)
   const current = steps[record.at]
-  if (current !== undefined && !hasRestarted(current, all, version) && !isForgotten(current, snapshot)) {
+  if (current !== undefined && !hasRestarted(current, all, version) && !wasReplaced(record, snapshot)) {
     const {name} = current
     const now = processOfStep(all, current)
     if (now === undefined) return wait(say('restart.return', {name}))
@@ -84,10 +84,15 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   return {do: 'ask', process, record: {...record, ...turn, ...asking}}
 }
 
-/** Whether it is a partition server that was replaced or forgotten during its turn. Earlier versions record no start. */
-function isForgotten({name, instance}: RestartStep, {metadata}: ClusterSnapshot): boolean {
-  const [, id] = /^node (\d+)/.exec(name) ?? []
-  return id !== undefined && instance !== null && !metadata.startedServers.has(nodeId(Number(id)))
+/** A server without replicas has this long to return, like any other. */
+const returnMs = 60_000
+
+/** Whether the turn is that of a partition server that has not returned, and whose replicas are elsewhere now. */
+function wasReplaced({steps, at, changedMs}: RollingRestart, snapshot: ClusterSnapshot): boolean {
+  const [, id] = /^node (\d+)/.exec(steps[at]?.name ?? '') ?? []
+  if (id === undefined || snapshot.takenAtMs - changedMs < returnMs) return false
+  const node = nodeId(Number(id))
+  return !isAlive(snapshot, node) && heldBy(snapshot, node).length === 0
 }
 
 /**
