@@ -12,6 +12,16 @@ function ofReplica<Type extends MetricFamily['type']>(type: Type, help: string) 
   return {type, help, labels: ['node', 'partition', 'db', 'space']} as const
 }
 
+/** A metric that each partition server has. */
+function ofServer<Type extends MetricFamily['type']>(type: Type, help: string) {
+  return {type, help, labels: ['node']} as const
+}
+
+/** A metric that each member of etcd has. */
+function ofEtcdMember<Type extends MetricFamily['type']>(type: Type, help: string) {
+  return {type, help, labels: ['member']} as const
+}
+
 export const families = {
   vearch_http_request_duration_seconds: {
     type: 'histogram',
@@ -56,11 +66,7 @@ export const families = {
     help: 'Log entries that another member lacks; reported by the leader.',
     labels: ['node', 'partition', 'db', 'space', 'member'],
   },
-  vearch_replicas_not_open: {
-    type: 'gauge',
-    help: 'Replicas on the disks of a server that it has not opened.',
-    labels: ['node'],
-  },
+  vearch_replicas_not_open: ofServer('gauge', 'Replicas on the disks of a server that it has not opened.'),
   vearch_engine_crashes_total: {
     type: 'counter',
     help: 'Threads of the engine that have crashed or hung.',
@@ -69,32 +75,16 @@ export const families = {
     type: 'gauge',
     help: 'Memory of the vector and text indexes, and of the builds of vector indexes. It is part of the memory of the process.',
   },
-  vearch_quarantined_bytes: {type: 'gauge', help: 'Bytes in quarantine at a partition server.', labels: ['node']},
+  vearch_quarantined_bytes: ofServer('gauge', 'Bytes in quarantine at a partition server.'),
   vearch_scrub_faults: {
     type: 'gauge',
     help: 'Partitions in which the last scrub found a damaged file (file), had a replica rebuilt (rebuilt), or left replicas different (differs).',
     labels: ['node', 'kind'],
   },
-  vearch_disk_size_bytes: {
-    type: 'gauge',
-    help: 'Size of the file systems with the data of a partition server.',
-    labels: ['node'],
-  },
-  vearch_disk_free_bytes: {
-    type: 'gauge',
-    help: 'Free bytes in the file systems with the data of a partition server.',
-    labels: ['node'],
-  },
-  vearch_log_changes_total: {
-    type: 'counter',
-    help: 'Changes written to the shared log of a partition server.',
-    labels: ['node'],
-  },
-  vearch_log_syncs_total: {
-    type: 'counter',
-    help: 'Disk syncs of the shared log; each covers one or more changes.',
-    labels: ['node'],
-  },
+  vearch_disk_size_bytes: ofServer('gauge', 'Size of the file systems with the data of a partition server.'),
+  vearch_disk_free_bytes: ofServer('gauge', 'Free bytes in the file systems with the data of a partition server.'),
+  vearch_log_changes_total: ofServer('counter', 'Changes written to the shared log of a partition server.'),
+  vearch_log_syncs_total: ofServer('counter', 'Disk syncs of the shared log; each covers one or more changes.'),
   vearch_registration_age_seconds: {
     type: 'gauge',
     help: 'Time since a partition server or router last renewed the lease of its registration.',
@@ -110,11 +100,7 @@ export const families = {
     help: 'Partition servers by state; seen by each master.',
     labels: ['state'],
   },
-  vearch_server_up: {
-    type: 'gauge',
-    help: '1 if a partition server is registered, 0 if it is down; seen by each master.',
-    labels: ['node'],
-  },
+  vearch_server_up: ofServer('gauge', '1 if a partition server is registered, 0 if it is down; seen by each master.'),
   vearch_routers: {type: 'gauge', help: 'Registered routers; seen by each master.'},
   vearch_databases: {type: 'gauge', help: 'Databases.'},
   vearch_deletions: {type: 'gauge', help: 'Deleted spaces and date ranges that can be undeleted.'},
@@ -171,19 +157,11 @@ export const families = {
     help: '1 if the etcd of the masters lacks the login or the tls that the cluster has, otherwise 0.',
     labels: ['lacks'],
   },
-  vearch_etcd_up: {type: 'gauge', help: '1 if a member of etcd answers a master, otherwise 0.', labels: ['member']},
-  vearch_etcd_response_seconds: {
-    type: 'gauge',
-    help: 'Time that an etcd member takes to answer a master.',
-    labels: ['member'],
-  },
-  vearch_etcd_database_size_bytes: {type: 'gauge', help: 'Size of the database of an etcd member.', labels: ['member']},
-  vearch_etcd_quota_bytes: {
-    type: 'gauge',
-    help: 'Size at which an etcd member refuses all writes.',
-    labels: ['member'],
-  },
-  vearch_etcd_alarms: {type: 'gauge', help: 'Alarms and faults that an etcd member reports.', labels: ['member']},
+  vearch_etcd_up: ofEtcdMember('gauge', '1 if a member of etcd answers a master, otherwise 0.'),
+  vearch_etcd_response_seconds: ofEtcdMember('gauge', 'Time that an etcd member takes to answer a master.'),
+  vearch_etcd_database_size_bytes: ofEtcdMember('gauge', 'Size of the database of an etcd member.'),
+  vearch_etcd_quota_bytes: ofEtcdMember('gauge', 'Size at which an etcd member refuses all writes.'),
+  vearch_etcd_alarms: ofEtcdMember('gauge', 'Alarms and faults that an etcd member reports.'),
   vearch_tls_certificate_expiry_timestamp_seconds: {
     type: 'gauge',
     help: 'When the certificate of a process with `[tls]` expires, in seconds since the epoch.',
