@@ -34,7 +34,12 @@ export interface RequestAsker {
   readonly role?: ServedBy['role'] | undefined
 }
 
-type RouterRoute = Pick<RouterQuestion, 'method'> & {readonly path: string}
+/** Routers answer `route` as partition servers answer `method`. */
+interface Question<M extends PsMethod> {
+  readonly route: Pick<RouterQuestion, 'method'> & {readonly path: string}
+  readonly method: M
+  readonly request: PsRequest<M>
+}
 
 interface Answers<T> extends Unheard {
   readonly answers: readonly (ServedBy & {readonly value: T})[]
@@ -47,48 +52,40 @@ export class ServedRequests {
   ) {}
 
   running(asker: RequestAsker, call: Call): Promise<RequestList> {
-    return this.#list(asker, {method: 'GET', path: '/requests'}, 'requestRecords', {which: 'running'}, call)
+    const route = {method: 'GET', path: '/requests'} as const
+    return this.#list(asker, {route, method: 'requestRecords', request: {which: 'running'}}, call)
   }
 
   slow(asker: RequestAsker, call: Call): Promise<RequestList> {
-    return this.#list(asker, {method: 'GET', path: '/requests/slow'}, 'requestRecords', {which: 'slow'}, call)
+    const route = {method: 'GET', path: '/requests/slow'} as const
+    return this.#list(asker, {route, method: 'requestRecords', request: {which: 'slow'}}, call)
   }
 
   /** Lists the request that was cancelled, or none if no process has it. */
   cancel(id: string, asker: RequestAsker, call: Call): Promise<RequestList> {
-    const path = `/requests/${encodeURIComponent(id)}`
-    return this.#list(asker, {method: 'DELETE', path}, 'cancelRequest', {id}, call)
+    const route = {method: 'DELETE', path: `/requests/${encodeURIComponent(id)}`} as const
+    return this.#list(asker, {route, method: 'cancelRequest', request: {id}}, call)
   }
 
   async rates(asker: RequestAsker, call: Call): Promise<RatesList> {
-    const {answers, ...unheard} = await this.#askAll(
-      asker,
-      {method: 'GET', path: '/requests/rates'},
-      'requestRates',
-      {},
-      call,
-    )
+    const route = {method: 'GET', path: '/requests/rates'} as const
+    const {answers, ...unheard} = await this.#askAll(asker, {route, method: 'requestRates', request: {}}, call)
     return {rates: answers.map(({value, ...by}) => ({...by, ...value})), ...unheard}
   }
 
   async #list<M extends PsMethod & ('requestRecords' | 'cancelRequest')>(
     asker: RequestAsker,
-    question: RouterRoute,
-    method: M,
-    request: PsRequest<M>,
+    question: Question<M>,
     call: Call,
   ): Promise<RequestList> {
-    const {answers, ...unheard} = await this.#askAll<M>(asker, question, method, request, call)
+    const {answers, ...unheard} = await this.#askAll(asker, question, call)
     const records = answers.flatMap(({role, node, value}) => value.requests.map((each) => ({role, node, ...each})))
     return {requests: this.#completed(records), ...unheard}
   }
 
-  /** Routers answer `question` as partition servers answer `method`. */
   async #askAll<M extends PsMethod>(
     {role, authorization}: RequestAsker,
-    question: RouterRoute,
-    method: M,
-    request: PsRequest<M>,
+    {route, method, request}: Question<M>,
     call: Call,
   ): Promise<Answers<PsResponse<M>>> {
     const {dependencies} = this
@@ -100,7 +97,7 @@ export class ServedRequests {
       withTimeout(
         {clock: dependencies.clock, signal: call.signal},
         Math.min(reportTimeoutMs, call.remainingMs()),
-        (signal) => this.ask(`http://${address}${question.path}`, {method: question.method, authorization, signal}),
+        (signal) => this.ask(`http://${address}${route.path}`, {method: route.method, authorization, signal}),
       ) as Promise<PsResponse<M>>
     const askServer = (server: Server) => callServer(dependencies, server, method, request, call, reportTimeoutMs)
     const asked = [
