@@ -87,6 +87,12 @@ export interface FailServer {
   readonly server: Server
 }
 
+/** The record of a server of which only the id is known. */
+export function unknownServer(name: NodeId): Server {
+  const ports = {rpc_port: 0, raft_heartbeat_port: 0, raft_replicate_port: 0}
+  return {name, resource_name: '', ...ports, ip: '', private: false, version: null}
+}
+
 /** `host:port` of an address that may be written as a URL. */
 export function withoutScheme(address: string): string {
   return address.replace(/^https?:\/\//, '')

@@ -6,7 +6,7 @@
 
 import type {NodeId} from '../../entity/ids.js'
 import {type Partition, sameNodes} from '../../entity/partition.js'
-import type {Server} from '../../entity/server.js'
+import {type Server, unknownServer} from '../../entity/server.js'
 import {advisable} from '../session/product/capabilities.js'
 import {productOf} from '../session/product/product.js'
 import type {Metadata, StoredRecord} from '../session/records/metadata.js'
@@ -117,9 +117,7 @@ function withServers(metadata: Metadata, returned: ReadonlySet<NodeId>): Metadat
 
 /** A server that registered after the records were read. Only its id is known, so it is not asked. */
 function newServer(name: NodeId, {keys}: Metadata): StoredRecord<Server> {
-  const ports = {rpc_port: 0, raft_heartbeat_port: 0, raft_replicate_port: 0}
-  const value: Server = {name, resource_name: '', ...ports, ip: '', private: false, version: null}
-  return {key: keys.server(name), value, createRevision: 0, modRevision: 0, lease: null}
+  return {key: keys.server(name), value: unknownServer(name), createRevision: 0, modRevision: 0, lease: null}
 }
 
 function mapValues<Id, T>(

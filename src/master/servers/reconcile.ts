@@ -8,7 +8,7 @@ import type {NodeId, PartitionId, SpaceId} from '../../entity/ids.js'
 import {addTo} from '../../entity/maps.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import type {Removal} from '../../entity/removal.js'
-import type {FailServer, Server} from '../../entity/server.js'
+import {type FailServer, type Server, unknownServer} from '../../entity/server.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 
 export interface ObservedState {
@@ -51,7 +51,8 @@ function failures({spaces, servers, failServers, lastSeen, isSettled, removals}:
   const returned = [...failServers.keys()].filter((node) => servers.has(node))
   return [
     ...failed.map(([node, ids]): Action => {
-      const server = {...(lastSeen.get(node) ?? unseen(node)), p_ids: ids}
+      // A server may have failed before any running master saw it alive.
+      const server = {...(lastSeen.get(node) ?? unknownServer(node)), p_ids: ids}
       return {type: 'markFailed', node, server}
     }),
     ...returned.map((node): Action => ({type: 'clearFailed', node})),
@@ -78,18 +79,4 @@ function leftovers({removals, servers}: ObservedState): Action[] {
         pending.some(({nodes}) => nodes.some((node) => servers.has(node)) || nodes.length === 0),
     )
     .map(({space_id: space}): Action => ({type: 'workOff', space}))
-}
-
-/** A placeholder for a server that failed before any running master saw it alive. */
-function unseen(node: NodeId): Server {
-  return {
-    name: node,
-    resource_name: '',
-    rpc_port: 0,
-    raft_heartbeat_port: 0,
-    raft_replicate_port: 0,
-    ip: '',
-    private: false,
-    version: null,
-  }
 }
