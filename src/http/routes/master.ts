@@ -82,7 +82,10 @@ function user(method: Method, path: string, errorStatus: ErrorStatus, handler: H
   return {method, path, auth: 'user', errorStatus, handler, ...body, ...row}
 }
 
-const withoutBody: Row = {body: 'raw'}
+/** A route for users that ignores the body, whatever its method is. */
+function withoutBody(method: Method, path: string, errorStatus: ErrorStatus, handler: Handler): RouteSpec {
+  return user(method, path, errorStatus, handler, {body: 'raw'})
+}
 
 /** 404 if something does not exist, otherwise 500. */
 const notFoundOr500: ErrorStatus = (error) => (statusByCode(error) === 404 ? 404 : 500)
@@ -157,13 +160,7 @@ function databaseRoutes({databases}: Master): RouteSpec[] {
   return [
     user('GET', '/dbs', statusByCode, (_, context) => databases.list(context)),
     user('GET', path, statusByCode, ({params}, context) => databases.get(params.db_name ?? '', context)),
-    user(
-      'POST',
-      path,
-      statusByCode,
-      ({params}, context) => databases.create(params.db_name ?? '', context),
-      withoutBody,
-    ),
+    withoutBody('POST', path, statusByCode, ({params}, context) => databases.create(params.db_name ?? '', context)),
     user('DELETE', path, statusByCode, ({params}, context) => databases.delete(params.db_name ?? '', context)),
     user('PUT', path, statusByCode, ({body}, context) => databases.changeServers(read.dbServersChange(body), context)),
   ]
@@ -196,12 +193,8 @@ function spaceRoutes({spaces, undeletion, creation, partitionChanges, indexes, f
     user('DELETE', space, 500, ({params, query}, context) =>
       spaces.delete(...spaceIn(params), context, purging(query)),
     ),
-    user(
-      'POST',
-      `${space}/undelete`,
-      statusByCode,
-      (request, context) => undeletion.undelete(deletedName(request), request.query.name, context),
-      withoutBody,
+    withoutBody('POST', `${space}/undelete`, statusByCode, (request, context) =>
+      undeletion.undelete(deletedName(request), request.query.name, context),
     ),
     user('DELETE', `${space}/deleted`, statusByCode, (request, context) =>
       undeletion.purge(deletedName(request), context),
@@ -233,27 +226,16 @@ function spaceRoutes({spaces, undeletion, creation, partitionChanges, indexes, f
     }),
     user('GET', '/alias', 404, (_, context) => aliases.list(context)),
     user('GET', alias, 404, ({params}, context) => aliases.get(params.alias_name ?? '', context)),
-    user(
-      'POST',
-      aliased,
-      (error) => (error.errorName === 'DB_NOT_EXIST' ? 422 : 500),
-      ({params}, context) => aliases.create(read.alias(params), context),
-      withoutBody,
-    ),
-    user(
-      'PUT',
-      aliased,
-      (error) => (['DB_NOT_EXIST', 'SPACE_NOT_EXIST'].includes(error.errorName) ? 404 : 500),
-      ({params}, context) => aliases.update(read.alias(params), context),
-      withoutBody,
-    ),
+    withoutBody('POST', aliased, newAliasStatus, ({params}, context) => aliases.create(read.alias(params), context)),
+    withoutBody('PUT', aliased, movedAliasStatus, ({params}, context) => aliases.update(read.alias(params), context)),
     user('DELETE', alias, 500, ({params}, context) => aliases.delete(params.alias_name ?? '', context)),
   ]
 }
 
-/** The index routes answer 400 if the db or the space does not exist. */
-const indexStatus: ErrorStatus = (error) =>
-  ['DB_NOT_EXIST', 'SPACE_NOT_EXIST'].includes(error.errorName) ? 400 : statusByCode(error)
+const lacksSpace = ({errorName}: CodedError) => errorName === 'DB_NOT_EXIST' || errorName === 'SPACE_NOT_EXIST'
+const indexStatus: ErrorStatus = (error) => (lacksSpace(error) ? 400 : statusByCode(error))
+const newAliasStatus: ErrorStatus = (error) => (error.errorName === 'DB_NOT_EXIST' ? 422 : 500)
+const movedAliasStatus: ErrorStatus = (error) => (lacksSpace(error) ? 404 : 500)
 
 function clusterRoutes({dependencies, servers, failServers, members, reconciler}: Master): RouteSpec[] {
   const cleanTask: Handler = async (_, context) => {
@@ -279,9 +261,9 @@ function clusterRoutes({dependencies, servers, failServers, members, reconciler}
       return failServers.delete(nodeId(Number(id)), context)
     }),
     user('GET', '/schedule/clean_task', 500, cleanTask, {needs: 'WriteOnly', isChange: true}),
-    user('POST', '/schedule/clean_task', 500, cleanTask, withoutBody),
+    withoutBody('POST', '/schedule/clean_task', 500, cleanTask),
     user('GET', '/clean_lock', 500, cleanLock, {needs: 'WriteOnly', isChange: true}),
-    user('POST', '/clean_lock', 500, cleanLock, withoutBody),
+    withoutBody('POST', '/clean_lock', 500, cleanLock),
     user('GET', '/members', 400, (_, context) => members.list(context)),
     user('GET', '/members/stats', 400, (_, context) => members.stats(context)),
   ]
@@ -409,7 +391,7 @@ function accountRoutes({users, roles}: Master): RouteSpec[] {
 /** Routes of Vearch that are not available here. Their error says why. */
 function unavailableRoutes(): RouteSpec[] {
   const unavailable = (method: Method, path: string, why: string) =>
-    user(method, path, 500, () => Promise.reject(new CodedError('METHOD_NOT_IMPLEMENT', why)), withoutBody)
+    withoutBody(method, path, 500, () => Promise.reject(new CodedError('METHOD_NOT_IMPLEMENT', why)))
   const members = 'the members of etcd are changed with vearchctl master members add and remove'
   return [unavailable('POST', '/members', members), unavailable('DELETE', '/members', members)]
 }
