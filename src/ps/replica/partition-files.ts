@@ -17,11 +17,10 @@ import {type PartitionId, partitionId} from '../../entity/ids.js'
 import {encodeJson, isObject, jsonOrNull} from '../../entity/json.js'
 import type {QuarantinedReplica} from '../../entity/report.js'
 import type {Space, SpaceConfig} from '../../entity/space.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, writeFileAtomic} from '../../env/disk.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {tolerating} from '../../errors/coded-error.js'
 import type {JoinPoint} from '../../raft/join-point.js'
-import {writeJson} from './json-file.js'
 
 export interface PartitionSettings {
   readonly config: SpaceConfig
@@ -83,8 +82,9 @@ export class PartitionFiles {
   /** Writes the file only if its content differs. */
   async writeSpace(space: Space): Promise<void> {
     const path = join(this.meta, 'meta.txt')
+    const wanted = encodeJson(space)
     const present = await this.disk.readFile(path)
-    if (present === null || !Buffer.from(present).equals(encodeJson(space))) await writeJson(this.disk, path, space)
+    if (present === null || !Buffer.from(present).equals(wanted)) await writeFileAtomic(this.disk, path, wanted)
   }
 
   readSettings = () => readSealed<PartitionSettings>(this.disk, join(this.meta, 'settings.json'))
@@ -128,7 +128,7 @@ export class PartitionFiles {
    */
   async markDiscarded({isJoining = false} = {}): Promise<void> {
     await this.#makeDurable(this.meta)
-    await writeJson(this.disk, join(this.meta, 'discard'), isJoining ? joiningMark : {})
+    await writeFileAtomic(this.disk, join(this.meta, 'discard'), encodeJson(isJoining ? joiningMark : {}))
   }
 
   async wasJoining(): Promise<boolean> {

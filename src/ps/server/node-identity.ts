@@ -14,12 +14,12 @@ import {join} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {Config} from '../../config/config.js'
 import {type NodeId, nodeId} from '../../entity/ids.js'
+import {encodeJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import type {Disk} from '../../env/disk.js'
+import {type Disk, writeFileAtomic} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
-import {writeJson} from '../replica/json-file.js'
 import {partitionsOnDisk} from '../replica/partition-files.js'
 
 export interface NodeIdentity {
@@ -152,13 +152,8 @@ export async function takeIdentity(
     const LogId = Buffer.from(random.bytes(markBytes)).toString('hex')
     await disk.makeDirectory(raftDirectory(directory))
     await writeSealed(disk, logMarkPath(directory), {LogId})
-    const Crc32 = checksum(id, cluster)
-    await writeJson(disk, identityPath(directory), {
-      Id: id,
-      ClusterName: cluster,
-      LogId,
-      Crc32,
-    } satisfies IdentityFile)
+    const identity: IdentityFile = {Id: id, ClusterName: cluster, LogId, Crc32: checksum(id, cluster)}
+    await writeFileAtomic(disk, identityPath(directory), encodeJson(identity))
     await failpoints.hit('identity.written')
   }
   return {nodeId: nodeId(id), isNew: known === null}
