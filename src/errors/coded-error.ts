@@ -97,6 +97,11 @@ export function refused(detail: Text, hint?: Text): CodedError {
   return new CodedError('GUARD_FAILED', detail, hint === undefined ? {} : {hint})
 }
 
+/** Nothing was changed for lack of room; the same request may succeed when there is some again. */
+export function exhausted(detail: Text, options: CodedErrorOptions = {}): CodedError {
+  return new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true, ...options})
+}
+
 /** Whether `thrown` is a coded error with one of these names. */
 export function isError(thrown: unknown, ...names: readonly ErrorName[]): thrown is CodedError {
   return thrown instanceof CodedError && names.includes(thrown.errorName)

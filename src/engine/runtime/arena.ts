@@ -10,7 +10,7 @@
  * Thread 0 is the one that allocates. A thread that ends leaves its number to a later one; the mark says that the scratch area
  * of that number has been used.
  */
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, exhausted} from '../../errors/coded-error.js'
 import {type AttachedArena, scratchBytes} from './runtime.js'
 
 const pageBytes = 64 * 1024
@@ -37,10 +37,7 @@ export function createArena(threads: number, bytes: number): WebAssembly.Memory 
     return new WebAssembly.Memory({initial: pages, maximum: pages, shared: true})
   } catch (cause) {
     const limits = 'check the free memory, and that virtual memory is unlimited (ulimit -v, LimitAS)'
-    throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `${wanted}, which the system refuses: ${limits}`, {
-      retryable: true,
-      cause,
-    })
+    throw exhausted(`${wanted}, which the system refuses: ${limits}`, {cause})
   }
 }
 

@@ -3,7 +3,7 @@ import {conversionBytes, conversionsMax, type OldEngine} from '../../conversion/
 import type {Clock} from '../../env/clock.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {Pool} from '../../env/tasks/pool.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {exhausted} from '../../errors/coded-error.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
 import {diskRoom, reservedShare} from '../server/resources.js'
 import type {FoundState} from './old-states.js'
@@ -27,10 +27,9 @@ export class ConversionTurns {
     if (state.image.documents > 0) this.oldEngine.assertInstalled()
     const {free, needed} = await roomFor(disk, data, await bytesFor(disk, state))
     if (free >= needed) return
-    throw new CodedError(
-      'PARTITION_RESOURCE_EXHAUSTED',
+    throw exhausted(
       `its data is of version 0.3 or earlier and was left as it is: converting it needs ${needed} bytes free on the disk of ${data}, which has ${free}`,
-      {retryable: true, hint: 'Free some disk space, or use a larger disk. The conversion then begins by itself.'},
+      {hint: 'Free some disk space, or use a larger disk. The conversion then begins by itself.'},
     )
   }
 

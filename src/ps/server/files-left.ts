@@ -1,6 +1,6 @@
 /** Keeps partitions from exhausting the file descriptors of the process, which its log and its connections need as well. */
 import type {OpenFiles} from '../../env/disk.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {exhausted} from '../../errors/coded-error.js'
 
 /** The descriptors budgeted for an open partition, with headroom for the segments that writes add. */
 const filesEach = 24
@@ -14,11 +14,9 @@ let opening = 0
 export async function withFilesLeft<T>(files: OpenFiles | null, open: () => Promise<T>): Promise<T> {
   if (files === null) return await open()
   if (files.open + (opening + 1) * filesEach > files.limit * (1 - othersShare)) {
-    throw new CodedError(
-      'PARTITION_RESOURCE_EXHAUSTED',
+    throw exhausted(
       `the process may have ${files.limit} files open and has ${files.open}, which leaves none for another partition; ` +
         'start it with a higher limit: LimitNOFILE=65536 in its systemd unit, or ulimit -n 65536 in the shell that starts it',
-      {retryable: true},
     )
   }
   opening++

@@ -4,7 +4,7 @@ import {type Disk, isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {Log} from '../../env/log.js'
 import type {Room} from '../../env/process/control-groups.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, exhausted} from '../../errors/coded-error.js'
 
 /** `rate` is the share of each resource that may be in use. */
 export function isExhausted(rooms: readonly Room[], rate: number): boolean {
@@ -35,14 +35,9 @@ function leavesReserve({total, free}: Room, bytes: number): boolean {
  */
 export async function assertDiskRoom(disk: Disk, directory: string, bytes: number): Promise<void> {
   if (leavesReserve(await diskRoom(disk, directory), bytes)) return
-  throw new CodedError(
-    'PARTITION_RESOURCE_EXHAUSTED',
-    `the disk of ${directory} is too full${bytes > 0 ? ` to write another ${bytes} bytes` : ''}`,
-    {
-      retryable: true,
-      hint: 'Free some disk space, for example by deleting documents or spaces, or use a larger disk.',
-    },
-  )
+  throw exhausted(`the disk of ${directory} is too full${bytes > 0 ? ` to write another ${bytes} bytes` : ''}`, {
+    hint: 'Free some disk space, for example by deleting documents or spaces, or use a larger disk.',
+  })
 }
 
 export interface WriteRoomParts {

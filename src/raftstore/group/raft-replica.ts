@@ -17,7 +17,7 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {RaftStatus} from '../../entity/report.js'
 import type {Env} from '../../env/env.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, exhausted, toCodedError} from '../../errors/coded-error.js'
 import type {Entry} from '../../raft/entry.js'
 import type {JoinPoint} from '../../raft/join-point.js'
 import type {Membership, MembershipChange} from '../../raft/membership.js'
@@ -270,7 +270,7 @@ export class RaftReplica<Result> {
     const proposed = this.#running().proposeMembership(change)
     if (!proposed.isAccepted && this.#writer.isFull) {
       const detail = `${this.#name}: the disk of node ${this.parts.node} is full, so its log cannot take the change; free some space there`
-      throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true})
+      throw exhausted(detail)
     }
     if (!proposed.isAccepted) throw this.#refusal(proposed.reason)
     this.#drive.soon()

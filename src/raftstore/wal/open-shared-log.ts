@@ -10,9 +10,9 @@ import {join} from 'node:path'
 import type {PartitionId} from '../../entity/ids.js'
 import {type Disk, isDiskFull} from '../../env/disk.js'
 import {isDamage, writeSealed} from '../../env/files/sealed-file.js'
+import {exhausted} from '../../errors/coded-error.js'
 import {BatchedAppends} from '../batched-appends.js'
 import type {GroupLog, StoredHardState} from '../log.js'
-import {exhausted} from './exhausted.js'
 import type {GroupState} from './group-state.js'
 import {clearSuspicion, isSuspect, LogDamage, readDamage, writeDamage} from './log-damage.js'
 import {segmentNames} from './segment.js'
@@ -100,7 +100,7 @@ async function repair(env: LogEnv, options: SharedLogOptions): Promise<void> {
   } catch (thrown) {
     await disk.remove(repaired)
     if (isDiskFull(thrown))
-      throw exhausted(`the disk has no room for a new log in place of the damaged one in ${directory}`, thrown)
+      throw exhausted(`the disk has no room for a new log in place of the damaged one in ${directory}`, {cause: thrown})
     throw thrown
   } finally {
     await survey.state.closeSegments()

@@ -1,8 +1,8 @@
 /** The log of one group as its replica sees it: a view of the shared log's state of that group. */
 import type {PartitionId} from '../../entity/ids.js'
 import {assert} from '../../errors/assert.js'
+import {exhausted} from '../../errors/coded-error.js'
 import type {GroupLog, LogEntry, StoredHardState} from '../log.js'
-import {exhausted} from './exhausted.js'
 import type {GroupState} from './group-state.js'
 import {hardStateRecord, type LogState} from './log-state.js'
 import {readEntries} from './reader.js'

@@ -29,10 +29,9 @@ import {isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import type {DirectoryLock} from '../../env/process/directory-lock.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, exhausted} from '../../errors/coded-error.js'
 import type {SharedLog} from '../log.js'
 import {writeDurableEnd} from './durable-end.js'
-import {exhausted} from './exhausted.js'
 import {noSegment} from './group-state.js'
 import {LogState} from './log-state.js'
 import {openingRecord} from './opening.js'
@@ -274,7 +273,7 @@ export class WriteAheadLog implements SharedLog {
     } catch (thrown) {
       if (!isFull(thrown)) throw thrown
       await segment.cutBack()
-      throw exhausted('the disk is full', thrown)
+      throw exhausted('the disk is full', {cause: thrown})
     }
     for (const [at, record] of records.entries()) this.#state.apply(record, offsets[at] ?? 0, segment)
   }
@@ -290,14 +289,14 @@ export class WriteAheadLog implements SharedLog {
       const next = `${this.options.directory}/${segmentName(this.#lastSequence + 1)}`
       if (lacksDescriptor(thrown) && !(await this.env.disk.exists(next))) {
         await full.cutBack()
-        throw exhausted('too many files are open', thrown)
+        throw exhausted('too many files are open', {cause: thrown})
       }
       if (!isFull(thrown)) throw thrown
       // The unfinished next segment must be removed durably before the full one is written to again.
       await this.env.disk.remove(next)
       await this.env.disk.syncDirectory(this.options.directory)
       await full.cutBack()
-      throw exhausted('the disk is full', thrown)
+      throw exhausted('the disk is full', {cause: thrown})
     }
   }
 
