@@ -39,6 +39,11 @@ export function sentence(parts: readonly string[], ...values: readonly Value[]):
   )
 }
 
+/** The first `lengthMax` characters of a text, and `…` if it has more. */
+export function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text
+}
+
 /** Puts texts together that are translated one by one. */
 export function joined(texts: readonly Text[], separator: string): Sentence {
   return new Sentence(texts.length === 0 ? [''] : ['', ...texts.slice(1).map(() => separator), ''], texts)

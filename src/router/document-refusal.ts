@@ -2,8 +2,10 @@
  * Says where in its batch a refused document is, and what its field would take. Vearch's own text, which names neither,
  * stays at the beginning, because clients look for it.
  */
+
 import {nearestName} from '../config/nearest.js'
 import {FieldType, type SpaceProperty} from '../entity/field.js'
+import {shortened} from '../entity/sentence.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {VectorFormat} from './vector-parser.js'
 
@@ -70,8 +72,4 @@ const scalars: Readonly<Record<number, string>> = {
   [FieldType.string]: 'a string',
   [FieldType.stringArray]: 'an array of strings',
   [FieldType.date]: 'seconds since 1970, or text such as "2024-04-01T08:00:00Z"',
-}
-
-function shortened(text: string, lengthMax: number): string {
-  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax)}…`
 }

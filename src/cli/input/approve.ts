@@ -1,6 +1,6 @@
 /** Questions on the terminal, written to stderr. Without a terminal, a change that needs a confirmation is refused at once. */
 import type {Proposal} from '../../admin/session/changes/proposal.js'
-import {sentence} from '../../entity/sentence.js'
+import {sentence, shortened} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {isInteractive, jsonText, notify} from '../output/output.js'
 import type {Words} from '../words.js'
@@ -60,10 +60,12 @@ async function ask(type: 'confirm' | 'input' | 'password', message: string): Pro
   }
 }
 
+const briefMax = 60
+
 /** Only a deleted value is shortened: the operator decides by the new one. */
 async function change(before: unknown, after: unknown): Promise<string> {
   if (before === null && after === null) return ''
-  if (after === null) return `: ${brief(valueText(before))} → –`
+  if (after === null) return `: ${shortened(valueText(before), briefMax)} → –`
   const {objectChanges} = await import('../../admin/session/changes/field-change.js')
   const changes = objectChanges(before, after)
   if (changes === null) return `: ${valueText(before)} → ${valueText(after)}`
@@ -75,10 +77,4 @@ async function change(before: unknown, after: unknown): Promise<string> {
 function valueText(value: unknown): string {
   if (value === null) return '–'
   return typeof value === 'string' ? value : jsonText(value)
-}
-
-const briefMax = 60
-
-function brief(text: string): string {
-  return text.length > briefMax ? `${text.slice(0, briefMax)}…` : text
 }

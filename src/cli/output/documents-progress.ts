@@ -3,7 +3,7 @@
 import type {RowFault} from '../../admin/topics/documents/document-builder.js'
 import type {ImportProgress, ImportWatcher} from '../../admin/topics/documents/import-file.js'
 import type {RefusedRow} from '../../admin/topics/documents/import-ledger.js'
-import {joined, sentence, type Text} from '../../entity/sentence.js'
+import {joined, sentence, shortened, type Text} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {notify} from './output.js'
 import {cellText} from './render.js'
@@ -52,8 +52,7 @@ export class DocumentsProgress implements ImportWatcher {
 
 /** `products.csv, line 7: price 12 Euro: it is not a number`. */
 export function refusedText({place, field, value, reason}: RowFault, file: string, hasLines: boolean): Text {
-  const cell = cellText(value, '')
-  const shown = cell.length > valueCharactersMax ? `${cell.slice(0, valueCharactersMax)}…` : cell
+  const shown = shortened(cellText(value, ''), valueCharactersMax)
   const where = hasLines ? sentence`${file}, line ${place}` : sentence`${file}, row ${place}`
   return field === null ? joined([where, reason], ': ') : joined([where, `${field} ${shown}`.trimEnd(), reason], ': ')
 }

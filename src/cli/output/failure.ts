@@ -3,6 +3,7 @@
  */
 
 import type {MadeChange} from '../../admin/session/changes/guarded-writer.js'
+import {shortened} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type ErrorName, exitCode} from '../../errors/codes.js'
 import {platformError} from '../../errors/platform-error.js'
@@ -39,7 +40,7 @@ export async function reportFailure(failure: Failure, argv: readonly string[], w
   notify(`${words.error}: ${errorText(failure, words)}`)
   if (failure.hint !== null) notify(`${words.hint}: ${words.translate(failure.hint)}`)
   for (const {txn, what, outcome} of failure.changes ?? []) {
-    const brief = what.length > whatMax ? `${what.slice(0, whatMax)}…` : what
+    const brief = shortened(what, whatMax)
     notify(`${outcome === 'done' ? words.changed : words.perhapsChanged}: ${brief} (vearchctl audit show ${txn})`)
   }
 }

@@ -2,7 +2,9 @@
  * Describes how a record differs from the version that was read earlier, and names the author if this machine's journal
  * has the change.
  */
+
 import {stringifyJson} from '../../../entity/json.js'
+import {shortened} from '../../../entity/sentence.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {type Message, texts} from '../../messages/message.js'
 import {recordChanges} from './field-change.js'
@@ -53,8 +55,7 @@ function fieldTexts(before: Uint8Array, now: KeyValue): string[] {
 
 function brief(value: unknown): string {
   if (value === null || value === undefined) return '–'
-  const text = typeof value === 'string' ? value : stringifyJson(value)
-  return text.length > valueMax ? `${text.slice(0, valueMax)}…` : text
+  return shortened(typeof value === 'string' ? value : stringifyJson(value), valueMax)
 }
 
 /**

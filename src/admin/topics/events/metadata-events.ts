@@ -2,7 +2,9 @@
  * Translates a change of the metadata into events for operators. Their texts consist of names, numbers and values, so
  * they are the same in every language.
  */
+
 import {asText, isObject} from '../../../entity/json.js'
+import {shortened} from '../../../entity/sentence.js'
 import type {Keys} from '../../../meta/keys.js'
 import {fieldsIn} from '../../../meta/repository.js'
 import {type FieldChange, fieldChanges, recordChanges} from '../../session/changes/field-change.js'
@@ -113,8 +115,7 @@ function arrow(before: unknown, after: unknown): string {
 function plain(value: unknown): string {
   if (value === undefined || value === null) return '–'
   if (Array.isArray(value) && value.every((element) => typeof element !== 'object')) return value.join(',')
-  const text = asText(value)
-  return text.length > valueCharactersMax ? `${text.slice(0, valueCharactersMax)}…` : text
+  return shortened(asText(value), valueCharactersMax)
 }
 
 function subjectOf(keys: Keys, {key, before, after}: KeyChange): string {
