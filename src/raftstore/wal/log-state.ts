@@ -20,6 +20,15 @@ export class LogState {
     return getOrMake(this.groups, id, () => new GroupState(id, (sequence) => this.#release(sequence)))
   }
 
+  /** Settles the groups, up to the first that needs an entry which no segment holds. Describes that fault, if any. */
+  settle(): string | null {
+    for (const group of this.groups.values()) {
+      const missing = group.settle()
+      if (missing !== null) return `entry ${missing} of partition ${group.id} is missing`
+    }
+    return null
+  }
+
   apply(record: WalRecord, offset: number, segment: Segment): void {
     const {kind, index, term, payload} = record
     switch (kind) {

@@ -63,10 +63,8 @@ class Recovery {
     else await this.#rewrite(last)
     for (const name of names) await this.#segment(name, name === last)
     if (unfinished !== undefined) await this.#discard(unfinished)
-    for (const group of this.state.groups.values()) {
-      const missing = group.settle()
-      if (missing !== null) throw corrupt(this.directory, 0, `entry ${missing} of partition ${group.id} is missing`)
-    }
+    const fault = this.state.settle()
+    if (fault !== null) throw corrupt(this.directory, 0, fault)
     return {state: this.state, active: this.#active, lastSequence, tornBytes: this.#tornBytes}
   }
 

@@ -36,19 +36,10 @@ export async function* verifyLog(disk: Disk, directory: string): AsyncGenerator<
     const isLast = at === names.length - 1
     const verified = await verifySegment(disk, `${directory}/${name}`, isLast, state, durable)
     isWhole &&= verified.state !== 'damaged'
-    yield isLast && isWhole ? withMissing(verified, state) : verified
+    // Whether an entry is missing can only be decided if all segments are undamaged.
+    const missing = isLast && isWhole ? state.settle() : null
+    yield missing === null ? verified : {...verified, state: 'damaged', fault: missing}
   }
-}
-
-/** Reports an entry that a group needs and no segment holds. This can only be decided if all segments are undamaged. */
-function withMissing(last: VerifiedSegment, state: LogState): VerifiedSegment {
-  for (const group of state.groups.values()) {
-    const missing = group.settle()
-    if (missing !== null) {
-      return {...last, state: 'damaged', fault: `entry ${missing} of partition ${group.id} is missing`}
-    }
-  }
-  return last
 }
 
 async function verifySegment(disk: Disk, path: string, isLast: boolean, state: LogState, durable: WalPosition) {
