@@ -87,6 +87,11 @@ function withoutBody(method: Method, path: string, errorStatus: ErrorStatus, han
   return user(method, path, errorStatus, handler, {body: 'raw'})
 }
 
+/** A route for the reports of the cluster's own processes. */
+function report(path: string, errorStatus: ErrorStatus, row: Row, handler: Handler): RouteSpec {
+  return {method: 'POST', path, auth: 'internal', errorStatus, handler, ...row}
+}
+
 /** 404 if something does not exist, otherwise 500. */
 const notFoundOr500: ErrorStatus = (error) => (statusByCode(error) === 404 ? 404 : 500)
 const deniedOr500: ErrorStatus = (error) => (statusByCode(error) === 401 ? 401 : 500)
@@ -95,6 +100,10 @@ const refusedReports = new Map<ErrorName, number>([
   ['PARTITION_NOT_EXIST', 404],
   ['PARAM_ERROR', 400],
 ])
+/** A server repeats its report after a 500, so a final refusal has another status. */
+const partitionStatus: ErrorStatus = ({errorName}) => refusedReports.get(errorName) ?? 500
+const serverStatus: ErrorStatus = ({errorName}) =>
+  ['CONFIG_ERROR', 'NODE_ID_LIVE_ELSEWHERE'].includes(errorName) ? 422 : 500
 
 function processRoutes(master: Master): RouteSpec[] {
   const {registration, options} = master
@@ -112,46 +121,22 @@ function processRoutes(master: Master): RouteSpec[] {
         cut_off: master.isCutOff || undefined,
       }),
     },
-    {
-      method: 'POST',
-      path: '/register',
-      auth: 'internal',
-      body: 'raw',
-      errorStatus: (error) => (['CONFIG_ERROR', 'NODE_ID_LIVE_ELSEWHERE'].includes(error.errorName) ? 422 : 500),
-      handler: async ({query, remoteAddress}, context) => {
-        const {clusterName, nodeID = ''} = query
-        if (!clusterName) throw bindFault('clusterName can not be empty')
-        if (!/^[1-9]\d{0,15}$/.test(nodeID)) throw bindFault(`nodeID:[${nodeID}] should be a positive integer`)
-        const {ip, p_ids, spaces} = await registration.server(
-          clusterName,
-          nodeId(Number(nodeID)),
-          remoteAddress,
-          context,
-        )
-        // This is the shape of Vearch's Server. A partition server reads only `ip`, `p_ids` and `spaces`.
-        const ports = {rpc_port: 0, raft_heartbeat_port: 0, raft_replicate_port: 0}
-        return {resource_name: '', ...ports, ip, p_ids, spaces, private: false, version: null}
-      },
-    },
-    {
-      method: 'POST',
-      path: '/register_router',
-      auth: 'internal',
-      body: 'raw',
-      errorStatus: 422,
-      handler: ({query, remoteAddress}) => {
-        registration.router(query.clusterName ?? '')
-        return remoteAddress
-      },
-    },
-    {
-      method: 'POST',
-      path: '/register_partition',
-      auth: 'internal',
-      // A server repeats its report after a 500, so a final refusal has another status.
-      errorStatus: ({errorName}) => refusedReports.get(errorName) ?? 500,
-      handler: ({body}, context) => registration.partition(read.partition(body), context),
-    },
+    report('/register', serverStatus, {body: 'raw'}, async ({query, remoteAddress}, context) => {
+      const {clusterName, nodeID = ''} = query
+      if (!clusterName) throw bindFault('clusterName can not be empty')
+      if (!/^[1-9]\d{0,15}$/.test(nodeID)) throw bindFault(`nodeID:[${nodeID}] should be a positive integer`)
+      const {ip, p_ids, spaces} = await registration.server(clusterName, nodeId(Number(nodeID)), remoteAddress, context)
+      // This is the shape of Vearch's Server. A partition server reads only `ip`, `p_ids` and `spaces`.
+      const ports = {rpc_port: 0, raft_heartbeat_port: 0, raft_replicate_port: 0}
+      return {resource_name: '', ...ports, ip, p_ids, spaces, private: false, version: null}
+    }),
+    report('/register_router', 422, {body: 'raw'}, ({query, remoteAddress}) => {
+      registration.router(query.clusterName ?? '')
+      return remoteAddress
+    }),
+    report('/register_partition', partitionStatus, {}, ({body}, context) =>
+      registration.partition(read.partition(body), context),
+    ),
   ]
 }
 
