@@ -25,7 +25,7 @@ export interface Replacement {
 
 const damageFile = (directory: string) => join(directory, 'damage.json')
 /** Exists if a read has found damage that the last start did not notice. */
-const suspectFile = (directory: string) => join(directory, 'suspect')
+export const suspectFile = (directory: string) => join(directory, 'suspect')
 
 /** Errors: DATA_CORRUPT, DATA_TOO_NEW. */
 export async function readDamage(disk: Disk, directory: string): Promise<StoredDamage> {
@@ -34,14 +34,6 @@ export async function readDamage(disk: Disk, directory: string): Promise<StoredD
 
 export function writeDamage(disk: Disk, directory: string, damage: StoredDamage): Promise<void> {
   return writeSealed(disk, damageFile(directory), damage)
-}
-
-export function isSuspect(disk: Disk, directory: string): Promise<boolean> {
-  return disk.exists(suspectFile(directory))
-}
-
-export function clearSuspicion(disk: Disk, directory: string): Promise<void> {
-  return disk.remove(suspectFile(directory))
 }
 
 export class LogDamage {

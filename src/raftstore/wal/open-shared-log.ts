@@ -14,7 +14,7 @@ import {exhausted} from '../../errors/coded-error.js'
 import {BatchedAppends} from '../batched-appends.js'
 import type {GroupLog, StoredHardState} from '../log.js'
 import type {GroupState} from './group-state.js'
-import {clearSuspicion, isSuspect, LogDamage, readDamage, writeDamage} from './log-damage.js'
+import {LogDamage, readDamage, suspectFile, writeDamage} from './log-damage.js'
 import {segmentNames} from './segment.js'
 import {type GroupDamage, Survey} from './survey.js'
 import {type LogEnv, WriteAheadLog, type WriteAheadLogOptions} from './write-ahead-log.js'
@@ -53,7 +53,7 @@ export async function openSharedLog(env: LogEnv, options: SharedLogOptions): Pro
     return {log, damage: new LogDamage(disk, directory, (await readDamage(disk, directory)).groups)}
   }
   try {
-    if (!(await isSuspect(disk, directory))) return await open()
+    if (!(await disk.exists(suspectFile(directory)))) return await open()
   } catch (thrown) {
     if (!isDamage(thrown)) throw thrown
     env.log.error('wal.damaged', {directory, error: String(thrown)})
@@ -128,7 +128,7 @@ async function replace({disk, clock, log}: LogEnv, directory: string): Promise<v
   await move(disk, segmentNames(await disk.list(directory)).filter(isDamaged), directory, kept)
   await move(disk, segmentNames(await disk.list(repaired)), repaired, directory)
   await disk.remove(repaired)
-  await clearSuspicion(disk, directory)
+  await disk.remove(suspectFile(directory))
   await disk.syncDirectory(directory)
   await writeDamage(disk, directory, {groups, replacing: null})
   log.warn('wal.repaired', {directory, damagedLog: kept, groups: groups.map(({group}) => group)})
