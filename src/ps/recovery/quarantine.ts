@@ -14,7 +14,7 @@ import type {Env} from '../../env/env.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import {BatchedAppends} from '../../raftstore/batched-appends.js'
 import type {GroupLog, SharedLog} from '../../raftstore/log.js'
-import {WriteAheadLog} from '../../raftstore/wal/write-ahead-log.js'
+import {withLog} from '../../raftstore/wal/write-ahead-log.js'
 import {PartitionFiles} from '../replica/partition-files.js'
 import type {PartitionHost} from '../replica/partition-opening.js'
 import {isSameOwner, storedOwner} from '../replica/replica-owner.js'
@@ -123,13 +123,7 @@ function damagedNote(directory: string): QuarantinedReplica | null {
 
 async function copyLog({env, sharedLog}: QuarantineParts, id: PartitionId, directory: string): Promise<void> {
   await env.disk.remove(directory)
-  const copy = new WriteAheadLog(env, {directory})
-  await copy.start()
-  try {
-    await copyGroupLog(sharedLog.group(id), copy.group(id))
-  } finally {
-    await copy.close()
-  }
+  await withLog(env, {directory}, (copy) => copyGroupLog(sharedLog.group(id), copy.group(id)))
 }
 
 /** `to` must have no entries. */

@@ -9,7 +9,7 @@ import type {QuarantinedReplica} from '../../entity/report.js'
 import {isSameSpace, type SpaceIdentity} from '../../entity/space.js'
 import type {Disk} from '../../env/disk.js'
 import {writeSealed} from '../../env/files/sealed-file.js'
-import {WriteAheadLog} from '../../raftstore/wal/write-ahead-log.js'
+import {withLog} from '../../raftstore/wal/write-ahead-log.js'
 import {PartitionFiles, partitionsOnDisk} from '../replica/partition-files.js'
 import {storedOwner} from '../replica/replica-owner.js'
 import {diskRoom, isExhausted, reservedShare} from '../server/resources.js'
@@ -44,14 +44,10 @@ export async function unshelve(parts: QuarantineParts, files: PartitionFiles, sp
   const owner = await storedOwner(copy)
   if (owner === null || !isSameSpace(owner, space)) return
   const directory = join(copy.root, 'raft')
-  const log = new WriteAheadLog(env, {directory})
-  await log.start()
-  try {
+  await withLog(env, {directory}, async (log) => {
     await forgetLog(sharedLog.group(files.id), sharedLog)
     await copyGroupLog(log.group(files.id), sharedLog.group(files.id))
-  } finally {
-    await log.close()
-  }
+  })
   await moveDurably(parts, copy.data, files.data)
   await moveDurably(parts, copy.meta, files.meta)
   await env.disk.remove(copy.root)

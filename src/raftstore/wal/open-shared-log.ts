@@ -17,7 +17,7 @@ import type {GroupState} from './group-state.js'
 import {LogDamage, readDamage, suspectFile, writeDamage} from './log-damage.js'
 import {segmentNames} from './segment.js'
 import {type GroupDamage, Survey} from './survey.js'
-import {type LogEnv, WriteAheadLog, type WriteAheadLogOptions} from './write-ahead-log.js'
+import {type LogEnv, WriteAheadLog, type WriteAheadLogOptions, withLog} from './write-ahead-log.js'
 
 export interface SharedLogOptions extends WriteAheadLogOptions {
   /** Returns the partitions on disk. One that a damaged log does not mention may have lost everything it had there. */
@@ -82,9 +82,7 @@ async function repair(env: LogEnv, options: SharedLogOptions): Promise<void> {
   const before = await readDamage(disk, directory)
   const found: GroupDamage[] = []
   try {
-    const copy = new WriteAheadLog(env, {...options, directory: repaired, after: survey.lastSequence})
-    await copy.start()
-    try {
+    await withLog(env, {...options, directory: repaired, after: survey.lastSequence}, async (copy) => {
       for (const group of survey.state.groups.values()) {
         const damage = await copyGroup(survey, group, copy.group(group.id as PartitionId))
         if (damage !== null) found.push(damage)
@@ -94,9 +92,7 @@ async function repair(env: LogEnv, options: SharedLogOptions): Promise<void> {
         await copy.group(id).saveHardState({...inUnusedTerm(0), commit: 0})
         found.push({group: id, lost: [], through: 0, mayLackEntries: true})
       }
-    } finally {
-      await copy.close()
-    }
+    })
   } catch (thrown) {
     await disk.remove(repaired)
     if (isDiskFull(thrown))

@@ -366,3 +366,10 @@ function lacksDescriptor(thrown: unknown): boolean {
 function isFull(thrown: unknown): boolean {
   return !(thrown instanceof SyncFailed) && isDiskFull(thrown)
 }
+
+/** Opens a log for the time of `use`. Errors: those of `WriteAheadLog.start`. */
+export async function withLog(env: LogEnv, options: WriteAheadLogOptions, use: (log: WriteAheadLog) => Promise<void>) {
+  const log = new WriteAheadLog(env, options)
+  await log.start()
+  await use(log).finally(() => log.close())
+}
