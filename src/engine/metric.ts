@@ -19,7 +19,7 @@ function metricNamed(name: unknown): MetricType | null {
   return name === 'L2' ? name : name === 'InnerProduct' || name === 'Cosine' ? 'InnerProduct' : null
 }
 
-export function indexMetric(index: SpaceIndex): MetricType {
+export function indexMetric(index: Pick<SpaceIndex, 'type' | 'params'>): MetricType {
   if (index.type === 'BINARYIVF') return 'Hamming'
   return metricNamed(index.params.metric_type) ?? (index.type === 'HNSW' ? 'L2' : 'InnerProduct')
 }

@@ -255,6 +255,56 @@ test('another analyser is followed, and a field that has become dynamic', async 
   await source.ask('DELETE', path)
 })
 
+const vectorOf = (type: string, more = {}) => ({
+  name: 'v',
+  type: 'vector',
+  dimension: 16,
+  index: {name: 'v', type},
+  ...more,
+})
+const numbers = (indexed: string) =>
+  ['a', 'b'].map((name) => ({
+    name,
+    type: 'integer',
+    ...(name === indexed && {index: {name: 'number', type: 'SCALAR'}}),
+  }))
+const endingAt = (value: string) => ({
+  fields: [vectorOf('FLAT'), {name: 'at', type: 'date'}],
+  partition_rule: {type: 'RANGE', field: 'at', ranges: [{name: 'all', value}]},
+})
+
+test.each([
+  ['the default metric of another index type', {}, {fields: [vectorOf('HNSW')]}, '"HNSW"'],
+  ['a vector that may be absent', {}, {fields: [vectorOf('FLAT', {nullable: true})]}, '"nullable":true'],
+  ['another model', {}, {fields: [vectorOf('FLAT', {embedding: {model: 'two', fields: []}})]}, '"two"'],
+  ['binary vectors', {}, {fields: [vectorOf('BINARYIVF')]}, '"BINARYIVF"'],
+  [
+    'the name of an index on another field',
+    {fields: [vectorOf('FLAT'), ...numbers('a')]},
+    {fields: [vectorOf('FLAT'), ...numbers('b')]},
+    '"field_name":"b"',
+  ],
+  ['another end of the only range', endingAt('2026-01-01'), endingAt('2027-01-01'), '2027-01-01'],
+  ['another refresh_interval', {}, {refresh_interval: 4321}, '4321'],
+])('a second run follows %s', async (_, before, after, wanted) => {
+  const path = '/dbs/logs/spaces/twice'
+  for (const change of [before, after]) {
+    await source.ask('POST', '/dbs/logs/spaces', {
+      name: 'twice',
+      partition_num: 1,
+      replica_num: 1,
+      fields: [vectorOf('FLAT')],
+      ...change,
+    })
+    const {code, body} = await migrate('logs')
+    expect(code, body.error?.message).toBe(0)
+    await source.ask('DELETE', path)
+  }
+  const answers = [path, `${path}/indexes`, '/config/logs/twice'].map((route) => target.ask('GET', route))
+  expect(JSON.stringify(await Promise.all(answers))).toContain(wanted)
+  expect((await migrate('logs')).code).toBe(0)
+})
+
 test.each([
   ['show', 'json'],
   ['show', 'yaml'],

@@ -5,13 +5,14 @@
  */
 
 import {isDeepStrictEqual} from 'node:util'
+import {indexMetric} from '../../../engine/metric.js'
 import {standsFor} from '../../../entity/alias.js'
 import {FieldType, fieldTypeOf, type IndexSpec, isNormalised} from '../../../entity/field.js'
 import {mergedIndexes} from '../../../entity/index-rules.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {isBeingCreated, type PartitionRange, type Space, type SpaceConfig} from '../../../entity/space.js'
-import {slowSearchMsDefault, spaceFault} from '../../../entity/space-request.js'
+import {refreshIntervalMsDefault, slowSearchMsDefault, spaceFault} from '../../../entity/space-request.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
 import type {Objection} from '../../session/changes/proposal.js'
 import {isVearch} from '../../session/product/product.js'
@@ -145,13 +146,14 @@ function planSpace(
     )
   plan.claim(owns, present && target.spaces.get(present.id))
   // A master removes a space whose creation was interrupted, and the request for a new one fails until then.
-  const isKept =
-    present !== undefined && !isBeingCreated(present.record) && shapeOf(present.record) === shapeOf(definition)
+  const isWhole = present !== undefined && !isBeingCreated(present.record)
+  const losesEveryRange = present?.record.partition_rule?.ranges.every((old) => conflicts(old, definition))
+  const isKept = isWhole && !losesEveryRange && shapeOf(present.record) === shapeOf(definition)
   const registered = record.partitions.map(({id}) => source.partitions.get(id)?.value.update_time).join()
   plan.spaces.push({...name, record, isNew: !isKept, registered})
-  const settings = changedSettings(record, source)
-  const isSet = isKept && isDeepStrictEqual(settings, changedSettings(present.record, target))
-  const setting = settings === null || isSet ? [] : [setSpaceConfig(name, settings)]
+  const settings = settingsOf(record, source)
+  const had = isKept ? settingsOf(present.record, target) : settingsOf(record, {...source, others: []})
+  const setting = isDeepStrictEqual(settings, had) ? [] : [setSpaceConfig(name, settings)]
   if (isKept)
     return void changes.push(...newIndexes(definition, present), ...newRanges(definition, present, target), ...setting)
   if (present !== undefined) {
@@ -163,52 +165,66 @@ function planSpace(
 }
 
 /** All of a definition that cannot be changed while the documents stay. */
-function shapeOf({fields, partition_rule: rule}: Pick<SpaceDefinition, 'fields' | 'partition_rule'>): string {
+function shapeOf({fields, indexes, partition_rule: rule}: Space | SpaceDefinition): string {
+  const binary = mergedIndexes(fields, indexes ?? []).filter(({type}) => type === 'BINARYIVF')
   const shapes = fields.map((field) => {
-    const {name, dimension, format, nullable, dynamic} = field
+    const {name, dimension, format, nullable, dynamic, embedding} = field
+    const {model, fields: embedded} = Object(embedding)
     const type = fieldTypeOf(field)
-    const traits = type === FieldType.vector ? [dimension, isNormalised(format)] : [!nullable, !dynamic]
-    return stringifyJson([name, type, traits])
+    const ofVector = [dimension, isNormalised(format), binary.some((one) => one.field_name === name), model, embedded]
+    return stringifyJson([name, type, !nullable, !dynamic, type === FieldType.vector ? ofVector : null])
   })
   return stringifyJson([shapes.sort(), rule?.field ?? null])
 }
 
-/** Indexes that only the target has are kept, as are other types and parameters. One with another metric or analyser is replaced. */
+/**
+ * Indexes that only the target has are kept, as are other types and parameters. One is dropped if it has another metric or analyser,
+ * or if its name is needed for other fields.
+ */
 function newIndexes({fields, indexes = []}: SpaceDefinition, present: SpaceRow): MasterRequest[] {
   const subject = ({type, field_name, field_names}: IndexSpec) =>
     stringifyJson([type === 'FTS', field_names ?? field_name])
-  const meaning = ({type, params}: IndexSpec) => (type === 'FTS' ? (params?.analyzer ?? 'basic') : params?.metric_type)
+  const meaning = ({type, params}: IndexSpec) =>
+    type === 'FTS' ? (params?.analyzer ?? 'basic') : params?.metric_type || indexMetric({type, params: {}})
   const {db, name: space, record} = present
-  return mergedIndexes(fields, indexes).flatMap((index) => {
-    const old = record.indexes?.find((other) => subject(other) === subject(index))
-    if (old !== undefined && meaning(old) === meaning(index)) return []
+  const [wanted, had] = [mergedIndexes(fields, indexes), record.indexes ?? []]
+  const isInTheWay = (old: IndexSpec) =>
+    wanted.some((index) =>
+      subject(index) === subject(old) ? meaning(index) !== meaning(old) : index.name === old.name,
+    )
+  const kept = had.filter((old) => !isInTheWay(old)).map(subject)
+  const add = (index: IndexSpec): MasterRequest => {
     const [step, path] = [`add index ${index.name} to ${db}/${space}`, `${spacePath(db, space)}/indexes`]
-    const addition = {action: 'migrate', step, method: 'POST', path, body: {indexes: [index]}} as const
-    return old === undefined ? [addition] : [dropIndex(present, old.name), addition]
-  })
+    return {action: 'migrate', step, method: 'POST', path, body: {indexes: [index]}}
+  }
+  const missing = wanted.filter((index) => !kept.includes(subject(index)))
+  return [...had.filter(isInTheWay).map(({name}) => dropIndex(present, name)), ...missing.map(add)]
+}
+
+/** Whether the range has to be dropped before those of the definition are added, because one of them has its name or its end. */
+function conflicts(old: PartitionRange, {partition_rule: rule}: SpaceDefinition): boolean {
+  return rule?.ranges.some(({name, value}) => (name === old.name) !== (value === old.value)) ?? false
 }
 
 /** New ranges come first, because the last one cannot be dropped. One whose name stays and whose end changes is dropped first. */
-function newRanges({partition_rule: rule}: SpaceDefinition, present: SpaceRow, {keys}: Metadata): MasterRequest[] {
-  const [wanted, had] = [rule?.ranges ?? [], present.record.partition_rule?.ranges ?? []]
+function newRanges(definition: SpaceDefinition, present: SpaceRow, {keys}: Metadata): MasterRequest[] {
+  const [wanted, had] = [definition.partition_rule?.ranges ?? [], present.record.partition_rule?.ranges ?? []]
   const notIn = (others: readonly PartitionRange[]) => (range: PartitionRange) =>
     !others.some(({name, value}) => name === range.name && value === range.value)
   const [added, dropped] = [wanted.filter(notIn(had)), had.filter(notIn(wanted))]
-  const isInTheWay = (old: PartitionRange) => added.some(({name, value}) => name === old.name || value === old.value)
   const drop = ({name}: PartitionRange) => dropRange(present, name, keys)
   return [
-    ...dropped.filter(isInTheWay).map(drop),
+    ...dropped.filter((old) => conflicts(old, definition)).map(drop),
     ...added.map(({name, value}) => addRange(present, name, value)),
-    ...dropped.filter((old) => !isInTheWay(old)).map(drop),
+    ...dropped.filter((old) => !conflicts(old, definition)).map(drop),
   ]
 }
 
-/** The engine settings that have an effect here; null unless they were changed after the space was created. */
-function changedSettings({id, db_id, refresh_interval: initial}: Space, {keys, others}: Metadata) {
+/** The engine settings that have an effect here. Without a record among `others`, they are those of a new space. */
+function settingsOf({id, db_id, refresh_interval: initial}: Space, {keys, others}: Metadata) {
   const config: SpaceConfig = Object(others.find(({key}) => key === keys.spaceConfig(db_id, id))?.value)
-  const {slow_search_time = slowSearchMsDefault, refresh_interval = initial} = config
-  const isChanged = slow_search_time !== slowSearchMsDefault || refresh_interval !== initial
-  return isChanged ? {slow_search_time, refresh_interval} : null
+  const {slow_search_time = slowSearchMsDefault, refresh_interval = initial ?? refreshIntervalMsDefault} = config
+  return {slow_search_time, refresh_interval}
 }
 
 function planAliases(plan: MigrationPlan, isWanted: (db: string, space: string) => boolean): void {
