@@ -71,13 +71,13 @@ export class PlanDraft {
     this.#guard(partition, {add: to, remove: from})
     const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
     this.#add({do: 'moveReplica', partition, from, to, ...rate, ...this.#forced()})
-    this.candidates.moved(from, to)
+    this.candidates.moved(this.observed(partition).observed, from, to)
   }
 
   add(partition: PartitionId, node: NodeId): void {
     this.#guard(partition, {add: node})
     this.#add({do: 'addReplica', partition, node, ...this.#forced()})
-    this.candidates.moved(null, node)
+    this.candidates.moved(this.observed(partition).observed, null, node)
   }
 
   /** Transfers the leadership first if the node leads the partition. On Vearch, the others elect a leader afterwards. */

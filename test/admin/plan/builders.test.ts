@@ -173,6 +173,16 @@ describe('a plan is refused for', () => {
       '--force=placement',
     ],
     [
+      'a target whose disk the replica would fill',
+      (cluster) => {
+        cluster.stats.set(4, statsOf(4, 0.8))
+        cluster.changeInfo(1, 1, {size: 150_000_000})
+      },
+      move(3, 4),
+      /the disk of node 4 would be over resource_limit_rate/,
+      '--force=placement',
+    ],
+    [
       'a target in the same rack as another replica',
       (cluster) => {
         cluster.settings = {...cluster.settings, antiAffinity: 2}

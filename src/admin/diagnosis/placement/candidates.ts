@@ -5,7 +5,7 @@ import {getOrMake} from '../../../entity/maps.js'
 import type {Server} from '../../../entity/server.js'
 import {type AntiAffinity, eligibleServers} from '../../../master/spaces/placement.js'
 import {type ClusterSnapshot, serverOf} from '../../snapshot/cluster-snapshot.js'
-import {intendedReplicas, leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
+import {intendedReplicas, leaderOf, type ObservedPartition, sizeOf} from '../../snapshot/observed-partition.js'
 import {replicasByNode} from '../../snapshot/replica-facts.js'
 import {fullResources} from '../../snapshot/states/conditions.js'
 
@@ -23,6 +23,8 @@ export function labelOf(snapshot: ClusterSnapshot, node: NodeId): string {
 
 export class Candidates {
   readonly #load: Map<NodeId, number>
+  /** The bytes that earlier steps of a plan copy to each server. Their sources free none, because of quarantine. */
+  readonly #addedBytes = new Map<NodeId, number>()
   readonly #eligible = new Map<string, readonly Server[]>()
   /** Servers whose disk or memory is full. They refuse writes, so they get neither replicas nor leaders. */
   readonly #full: ReadonlySet<NodeId>
@@ -38,7 +40,9 @@ export class Candidates {
     const labels = new Set(staying.map((node) => labelOf(this.snapshot, node)).filter((label) => label !== ''))
     return this.#eligibleFor(observed)
       .map(({name}) => name)
-      .filter((node) => !this.isFull(node) && !intendedReplicas(observed).includes(node))
+      .filter(
+        (node) => !this.isFull(node) && this.hasRoom(observed, node) && !intendedReplicas(observed).includes(node),
+      )
       .filter((node) => !labels.has(labelOf(this.snapshot, node)))
       .sort((a, b) => this.loadOf(a) - this.loadOf(b) || a - b)
   }
@@ -51,12 +55,22 @@ export class Candidates {
     return this.#full.has(node)
   }
 
+  /** Whether the server's disk stays below its limit with a replica of the partition. True if the server did not answer. */
+  hasRoom(observed: ObservedPartition, node: NodeId): boolean {
+    const answer = this.snapshot.nodes.get(node)
+    if (!answer?.answered || answer.value.stats === null) return true
+    const {fs, resource_limit_rate: limit = this.snapshot.settings.resourceLimitRate} = answer.value.stats
+    const bytes = fs.used_in_bytes + (this.#addedBytes.get(node) ?? 0) + (sizeOf(observed) ?? 0)
+    return fs.total_in_bytes === 0 || bytes < limit * fs.total_in_bytes
+  }
+
   loadOf(node: NodeId): number {
     return this.#load.get(node) ?? 0
   }
 
   /** Updates the load, so that later steps of a plan take earlier ones into account. */
-  moved(from: NodeId | null, to: NodeId): void {
+  moved(observed: ObservedPartition, from: NodeId | null, to: NodeId): void {
+    this.#addedBytes.set(to, (this.#addedBytes.get(to) ?? 0) + (sizeOf(observed) ?? 0))
     if (from !== null) this.#load.set(from, this.loadOf(from) - 1)
     this.#load.set(to, this.loadOf(to) + 1)
   }

@@ -91,6 +91,11 @@ function guardPlace(
       `${of}: node ${add} cannot be used for its space (check resource_name, private, the servers of the db, and cordon)`,
     )
   }
+  if (!candidates.hasRoom(observed, add) && !force.has('placement'))
+    throw forcible(
+      'placement',
+      `${of}: with it, the disk of node ${add} would be over resource_limit_rate, which stops writes`,
+    )
   const label = labelOf(snapshot, add)
   const conflicting = after.find((node) => node !== add && label !== '' && labelOf(snapshot, node) === label)
   if (conflicting === undefined || force.has('anti-affinity')) return
