@@ -26,9 +26,14 @@ export const etcdSecurityChinese = {
   'for embedded metadata, first run vearchctl master etcd migrate':
     '对于内嵌元数据，请先运行 vearchctl master etcd migrate',
   'nodes always log in to etcd': '节点总是登录 etcd',
-  'first remove support_etcd_auth from all files': '请先从所有文件中删除 support_etcd_auth',
+  'first remove support_etcd_auth from all files, and restart all nodes':
+    '请先从所有文件中删除 support_etcd_auth，并重启所有节点',
   'nodes refuse metadata without TLS': '节点拒绝不使用 TLS 的元数据',
-  'first remove tls.metadata from all files': '请先从所有文件中删除 tls.metadata',
+  'first remove tls.metadata from all files, and restart all nodes':
+    '请先从所有文件中删除 tls.metadata，并重启所有节点',
+  'the running servers do not accept the signkey of the configuration': '正在运行的服务器不接受配置中的 signkey',
+  'to change the signkey, first add the new one as second_signkey, and restart with that':
+    '要更换 signkey，请先把新的写为 second_signkey 并重启',
   'versions differ, and nodes of an earlier one may not reach etcd any more':
     '版本不一致，旧版本的节点可能无法再访问 etcd',
   'etcd asks for no login, because of skip_auth or an empty signkey': '由于 skip_auth 或 signkey 为空，etcd 不要求登录',

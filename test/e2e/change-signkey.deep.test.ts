@@ -5,7 +5,7 @@ import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, beforeAll, expect, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
-import {untilHealthy} from '../harness/run-cli.js'
+import {runCli, untilHealthy} from '../harness/run-cli.js'
 import {openStore} from '../meta/stores.js'
 
 const at = {db_name: 'db', space_name: 'space'}
@@ -26,6 +26,14 @@ async function restart(nodes: TestCluster['all'], signkeys: string): Promise<voi
     await cluster.whenReady()
   }
 }
+
+test('a rolling restart is refused if the first step was left out', async () => {
+  const conf = join(cluster.directory, 'hasty.toml')
+  const text = await readFile(cluster.conf, 'utf8')
+  await writeFile(conf, text.replace('signkey = "secret"', 'signkey = "another secret"\nsecond_signkey = "secret"'))
+  const {stderr} = await runCli(['node', 'restart', '--all', '--dry-run', '--conf', conf])
+  expect(stderr).toContain('first add the new one as second_signkey')
+})
 
 test('the signkey changes while every request is answered', async () => {
   const failures: string[] = []

@@ -39,12 +39,18 @@ export async function prepareSecuring(session: Session, isOn: boolean): Promise<
   const wantsLogin = isOn && !config.global.skip_auth && config.global.signkey !== ''
   const scheme = isOn ? 'https:' : 'http:'
   if (!isOn && config.global.support_etcd_auth)
-    throw refused(sentence`nodes always log in to etcd`, sentence`first remove support_etcd_auth from all files`)
+    throw refused(
+      sentence`nodes always log in to etcd`,
+      sentence`first remove support_etcd_auth from all files, and restart all nodes`,
+    )
   const hasLogin = await etcd.asksForLogin(call)
   const changesLogin = isOn ? wantsLogin && !hasLogin : hasLogin
   const switching = config.tls === null ? [] : members.filter((member) => !uses(member, scheme))
   if (!isOn && config.tls?.metadata)
-    throw refused(sentence`nodes refuse metadata without TLS`, sentence`first remove tls.metadata from all files`)
+    throw refused(
+      sentence`nodes refuse metadata without TLS`,
+      sentence`first remove tls.metadata from all files, and restart all nodes`,
+    )
   // A member whose switch was interrupted goes first: it may be down until it is taken back.
   switching.sort((one, other) => Number(isHalfway(other)) - Number(isHalfway(one)))
   const steps = [
