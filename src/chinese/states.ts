@@ -104,6 +104,8 @@ export const statesChinese = {
   'cannot read the status of etcd: {detail}': '无法读取 etcd 的状态：{detail}',
   'cannot read the status of etcd: {detail}; its records are {age} old, from {at}':
     '无法读取 etcd 的状态：{detail}；所用记录已有 {age}，截至 {at}',
+  'the TLS handshake with etcd fails: check that cert_file, key_file and ca_file fit together, here and on its machine':
+    '与 etcd 的 TLS 握手失败：请检查本机和 etcd 所在机器上的 cert_file、key_file 和 ca_file 是否相互匹配',
   'etcd[ at {endpoints}][, which master {master} runs,] does not respond[; to see why: {next}]':
     'etcd[（{endpoints}）][（由 master {master} 运行）]无响应[；查看原因：{next}]',
   'etcd at {endpoints}[, which master {master} runs,] accepts connections but does not respond: it is busy or frozen[, or {origin} is wrong][, or {tlsKey} is set although etcd does not use TLS yet]; if this lasts, restart it[: {next}]':

@@ -2,6 +2,7 @@
 
 import type {LoadedConfig} from '../../config/loaded.js'
 import {addressIn, type PortState} from '../../env/net/port-state.js'
+import {speaksNoTls} from '../../meta/etcd-tls.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {type Message, texts} from '../messages/message.js'
 import {isVearch} from '../session/product/product.js'
@@ -18,6 +19,8 @@ const say = texts({
     'nothing listens at {endpoints}: etcd[, which master {master} runs,] is not running[, or {origin} is wrong]; start it[: {next}]',
   'store.fault.silent':
     'no connection to etcd at {endpoints}[, which master {master} runs]: its machine is down, or the network to it is cut[, or {origin} is wrong][; to check: {next}]',
+  'store.fault.tls':
+    'the TLS handshake with etcd fails: check that cert_file, key_file and ca_file fit together, here and on its machine',
   'store.fault.unnamed':
     'no cluster was named, and none runs at {endpoints}, where it would be without a name; name it with --conf FILE or the variable VEARCH_CONF, with --etcd HOST:PORT --cluster NAME, or save it as a context: vearchctl context create NAME --conf FILE',
 })
@@ -32,6 +35,13 @@ export interface StoreFault {
   /** The same with the command, for places that do not show that beside it. */
   readonly advice: Message
   readonly next: string
+}
+
+/** Null unless the error of a call is one of TLS. A restart does not cure that, and the next start may fail. */
+export function handshakeFault(detail: string): StoreFault | null {
+  if (!/SSL routines|certificate/.test(detail) || speaksNoTls(detail)) return null
+  const message = say('store.fault.tls')
+  return {message, advice: message, next: 'vearchctl master etcd status'}
 }
 
 /** A master that runs a member of etcd. */
@@ -102,5 +112,6 @@ export function observedStoreFault(snapshot: ClusterSnapshot): StoreFault | null
   // Calls with an expired certificate may end as a timeout, so an open port does not show that etcd is frozen.
   const mayBeExpired = isThere(store.noAnswer) && certificates.some(({expiresAtMs}) => expiresAtMs <= takenAtMs)
   const ports = mayBeExpired ? {} : (store.noAnswer.ports ?? {})
-  return storeFault(ports, hostOf, config.answered ? config.value : null, isVearch(metadata))
+  const loaded = config.answered ? config.value : null
+  return handshakeFault(store.noAnswer.detail) ?? storeFault(ports, hostOf, loaded, isVearch(metadata))
 }

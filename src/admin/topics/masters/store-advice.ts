@@ -4,7 +4,7 @@ import {CodedError} from '../../../errors/coded-error.js'
 import {exitCode as exitCodes} from '../../../errors/codes.js'
 import {Keys} from '../../../meta/keys.js'
 import {authorityOf} from '../../../node/etcd-spec.js'
-import {storeFault, unnamedCluster} from '../../diagnosis/store-fault.js'
+import {handshakeFault, storeFault, unnamedCluster} from '../../diagnosis/store-fault.js'
 import {type Message, texts} from '../../messages/message.js'
 import {readConfig} from '../../session/config/read-config.js'
 import {isVearch} from '../../session/product/product.js'
@@ -70,6 +70,8 @@ export async function storeAdvice(
     return unnamedCluster(endpoints)
   if (!isOfStore) return null
   if (ports.every(([, state]) => state === 'open') && (await doesStoreAnswer(session))) return say('store.answers')
+  const handshake = handshakeFault(detail)
+  if (handshake !== null) return handshake.advice
   const loaded = target.conf === null ? null : await readConfig(session.env, target.conf)
   const naming = target.etcd === null ? loaded : null
   const {global, masters} = loaded?.config ?? {global: null, masters: []}
