@@ -104,11 +104,15 @@ describe('the log file', () => {
     const log = openLog(options())
     for (let at = 0; at < 10; at++) log.info('filler', {at})
     await nextTurns()
-    await rmdir(path)
-    const later = Date.now() + 60_000
+    let later = Date.now() + 60_000
     const clock = vi.spyOn(Date, 'now').mockImplementation(() => later)
     try {
+      // The first notice is lost too.
+      log.info('too early')
+      await nextTurns()
+      await rmdir(path)
       await until('the file is there again', async () => {
+        later += 60_000
         log.info('back')
         return stat(path).then(
           () => true,

@@ -9,6 +9,7 @@ import {basename, dirname, join} from 'node:path'
 import {type Logger, pino} from 'pino'
 import {createStream, type RotatingFileStream} from 'rotating-file-stream'
 import {Sentence} from '../../entity/sentence.js'
+import {isDiskFull} from '../disk.js'
 import {type LineLevel, type Log, type LogFields, type LogLevel, logLevels, makeLog} from '../log.js'
 
 export interface LogFileOptions {
@@ -82,6 +83,10 @@ class RotatingFile {
   #stream: RotatingFileStream | null
   #brokenAtMs = 0
   #lost = 0
+  /** How many lines are lost if the next write fails: more than one if it is the notice of a loss. */
+  #weight = 1
+  /** A full disk may have taken only a part of the last line. */
+  #isTorn = false
   #closed: Promise<void> | null = null
 
   constructor(private readonly options: LogFileOptions) {
@@ -96,12 +101,17 @@ class RotatingFile {
       this.#lost += 1
       return
     }
-    const lost = this.#lost
-    this.#lost = 0
-    if (lost > 0) this.onLost(lost)
-    this.#stream.write(line, (error) => {
-      if (error) this.#lost += 1
+    if (this.#lost > 0) {
+      this.#weight = this.#lost
+      this.#lost = 0
+      this.onLost(this.#weight)
+    }
+    const weight = this.#weight
+    this.#stream.write(this.#isTorn ? `\n${line}` : line, (error) => {
+      if (error) this.#lost += weight
     })
+    this.#weight = 1
+    this.#isTorn = false
   }
 
   close(): Promise<void> {
@@ -124,8 +134,9 @@ class RotatingFile {
         rotate: files,
       },
     )
-    stream.on('error', () => {
+    stream.on('error', (error) => {
       if (this.#stream !== stream) return
+      this.#isTorn = isDiskFull(error)
       this.#stream = null
       this.#brokenAtMs = Date.now()
       stream.destroy()
