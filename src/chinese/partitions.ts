@@ -5,6 +5,8 @@ export const partitionsChinese = {
   '{} has {} partitions already': '{0} 已有 {1} 个分区',
   '{}/{} has {} partitions, and cannot get fewer': '{0}/{1} 有 {2} 个分区，不能减少',
   '{}/{} has no range {}': '{0}/{1} 没有范围 {2}',
+  '{} would be read as seconds, which is a time in 1970': '{0} 会被当作秒数，即 1970 年的某个时间',
+  'write the date as in 2026-09-01': '请按 2026-09-01 的格式书写日期',
   'its ranges are {}': '它的范围是 {0}',
   '{}/{} is not partitioned by date': '{0}/{1} 不是按日期分区的',
   'a space gets its ranges when it is created, with "partition_rule"': '空间的范围在创建时由 "partition_rule" 指定',

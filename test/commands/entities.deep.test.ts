@@ -172,6 +172,7 @@ describe('commands for entities', () => {
     const unknown = await command('space ranges drop web/visits may', '-y')
     expect([unknown.code, unknown.body.error?.hint]).toEqual([2, 'its ranges are june'])
     expect((await command('space ranges add web/images june 2026-07-01', '-y')).code).toBe(2)
+    expect((await command('space ranges add web/visits y27 2027', '-y')).body.error?.message).toContain('as seconds')
     expect((await command('space partitions set web/visits 1', '-y')).code).toBe(2)
     expect((await command('space partitions cancel web/visits', '-y')).body.error).toMatchObject({
       message: expect.stringContaining('can be cancelled'),
