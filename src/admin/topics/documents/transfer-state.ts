@@ -3,7 +3,7 @@ import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import {join} from 'node:path'
 import {parseJson, stringifyJson} from '../../../entity/json.js'
-import {type Disk, writeFileAtomic} from '../../../env/disk.js'
+import {type Disk, isDiskFull, writeFileAtomic} from '../../../env/disk.js'
 
 /** `subject` tells the transfer from all others of its kind. */
 export function transferStatePath(
@@ -17,7 +17,10 @@ export function transferStatePath(
 
 export async function saveTransferState(disk: Disk, path: string, state: object): Promise<void> {
   await disk.makeDirectory(join(path, '..'))
-  await writeFileAtomic(disk, path, Buffer.from(stringifyJson(state)))
+  await writeFileAtomic(disk, path, Buffer.from(stringifyJson(state))).catch((cause: unknown) => {
+    if (!isDiskFull(cause)) throw cause
+    throw new Error(`the disk of ${path} is full, where this command records its progress`, {cause})
+  })
 }
 
 /** Null if there is none. */

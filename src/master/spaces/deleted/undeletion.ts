@@ -118,7 +118,9 @@ export class Undeletion {
     if (rule === undefined || partition_num !== was.partition_num || partitionChangeUnderWay(stored.value) !== null)
       throw cannotReturn('its partitions were changed since, or are being changed')
     const fault = newRangesFault(rule, [range], partition_num)
-    if (fault !== null) throw cannotReturn(`${fault}; drop the range that is in its way`)
+    // Without a purge, a range of the same name would be the latest deletion, and would return instead.
+    const purge = rule.ranges.some(({name}) => name === range.name) ? ' with --purge, after you have exported it' : ''
+    if (fault !== null) throw cannotReturn(`${fault}; drop the range that is in its way${purge}`)
     const ranges = inOrder([...rule.ranges, range])
     // If a range that was added since has some of its dates, their documents would return to the wrong range. Such a range
     // has higher partition ids. A range with lower ids is an older neighbour that was undeleted first, and is no obstacle.
