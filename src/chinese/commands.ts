@@ -174,6 +174,8 @@ export const commandsChinese = {
   '{} has no finding for {}': '{0} 对 {1} 没有发现问题',
   '{} cannot be repaired automatically; you have to decide': '{0} 无法自动修复，需要您来决定',
   'no server can take a replica of partition {}': '没有服务器可以接收分区 {0} 的副本',
+  'a target needs disk space for it, the right pool, rack and zone, and no replica of it yet: vearchctl node list':
+    '目标服务器需要有足够的磁盘空间，符合资源池、机架和可用区规则，且还没有该分区的副本：vearchctl node list',
   'a snapshot or an old revision has no requests': '快照或旧的修订版本中没有请求',
   'remove --snapshot and --at': '请去掉 --snapshot 和 --at',
   'the masters do not know what the nodes are doing': 'master 不知道各节点正在做什么',

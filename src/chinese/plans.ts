@@ -33,8 +33,8 @@ export const plansChinese = {
   'write {key}': '写入 {key}',
   'delete {key}': '删除 {key}',
   'cordon node {node}, so that it gets no new replicas': '隔离节点 {node}，使其不再获得新副本',
-  'partition {partition}: no server can take the replica of node {node} (pool, rack or zone rules, or every server has one already)':
-    '分区 {partition}：没有服务器可以接收节点 {node} 上的副本（资源池、机架或可用区规则不允许，或每台服务器都已有副本）',
+  'partition {partition}: no server can take the replica of node {node} (disk space, pool, rack or zone rules, or every server has one already)':
+    '分区 {partition}：没有服务器可以接收节点 {node} 上的副本（磁盘空间不足，资源池、机架或可用区规则不允许，或每台服务器都已有副本）',
   'partition {partition} has no leader, so its replicas cannot be changed: vearchctl why partition {partition}':
     '分区 {partition} 没有主副本，无法变更其副本：vearchctl why partition {partition}',
   'partition {partition}: no other replica is up that could become leader':

@@ -237,6 +237,11 @@ export class PlanDraft {
   }
 }
 
+export function noServer(partition: PartitionId): never {
+  const hint = sentence`a target needs disk space for it, the right pool, rack and zone, and no replica of it yet: vearchctl node list`
+  throw refused(sentence`no server can take a replica of partition ${partition}`, hint)
+}
+
 export function noNextLeader(partition: PartitionId): never {
   throw refused(sentence`partition ${partition}: no other replica is up that could become leader`)
 }

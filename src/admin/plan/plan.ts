@@ -29,7 +29,7 @@ const say = texts({
 /** Why a plan leaves out a requested change. The texts are here, because stored plans have these messages. */
 export const blockedBy = texts({
   'plan.blocked.noTarget':
-    'partition {partition}: no server can take the replica of node {node} (pool, rack or zone rules, or every server has one already)',
+    'partition {partition}: no server can take the replica of node {node} (disk space, pool, rack or zone rules, or every server has one already)',
   'plan.blocked.noLeader':
     'partition {partition} has no leader, so its replicas cannot be changed: vearchctl why partition {partition}',
   'plan.blocked.changing':

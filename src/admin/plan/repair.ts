@@ -22,7 +22,7 @@ import {damagedReplicas, hasReport, lastOpenReplica, rescueCommand, soundReplica
 import {outdatedRecords} from '../snapshot/stored-spaces.js'
 import {withPlacement} from './placements.js'
 import {blockedBy, type Plan} from './plan.js'
-import {type DraftOptions, PlanDraft} from './plan-draft.js'
+import {type DraftOptions, noServer, PlanDraft} from './plan-draft.js'
 import {recordText} from './record-text.js'
 
 type Recipe = (draft: PlanDraft, finding: Finding) => void
@@ -209,10 +209,6 @@ function rebuildOutvoted(draft: PlanDraft, finding: Finding): void {
     draft.remove(id, node)
     draft.add(id, node)
   }
-}
-
-function noServer(partition: PartitionId): never {
-  throw refused(sentence`no server can take a replica of partition ${partition}`)
 }
 
 /** Writes raft's membership, which is authoritative, to both records. */

@@ -1,12 +1,10 @@
 /** Plans for the replicas of single partitions. All of them may fail with GUARD_FAILED or PARTITION_NOT_EXIST. */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {sentence} from '../../entity/sentence.js'
-import {refused} from '../../errors/coded-error.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../snapshot/replica-facts.js'
 import type {Plan} from './plan.js'
-import {type DraftOptions, flagsText, noNextLeader, PlanDraft} from './plan-draft.js'
+import {type DraftOptions, flagsText, noNextLeader, noServer, PlanDraft} from './plan-draft.js'
 
 type Options = Pick<DraftOptions, 'force'>
 
@@ -57,10 +55,5 @@ export function planTransfer(snapshot: ClusterSnapshot, partition: PartitionId, 
 }
 
 function targetOf(draft: PlanDraft, partition: PartitionId, leaving: NodeId | null): NodeId {
-  const [target] = draft.candidates.forReplica(draft.observed(partition).observed, leaving)
-  if (target !== undefined) return target
-  throw refused(
-    sentence`no server can take a replica of partition ${partition}`,
-    `vearchctl why partition ${partition} --placement`,
-  )
+  return draft.candidates.forReplica(draft.observed(partition).observed, leaving)[0] ?? noServer(partition)
 }

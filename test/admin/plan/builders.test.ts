@@ -139,6 +139,10 @@ test('a plan has its preconditions, its inverse steps and the expected result', 
 })
 
 describe('a plan is refused for', () => {
+  const littleRoom: Change = (cluster) => {
+    cluster.stats.set(4, statsOf(4, 0.8))
+    cluster.changeInfo(1, 1, {size: 150_000_000})
+  }
   const noMajority: Change = (cluster) => {
     cluster.fail(3)
     cluster.editListed(1, {replicas: [1, 2, 3]})
@@ -174,13 +178,17 @@ describe('a plan is refused for', () => {
     ],
     [
       'a target whose disk the replica would fill',
-      (cluster) => {
-        cluster.stats.set(4, statsOf(4, 0.8))
-        cluster.changeInfo(1, 1, {size: 150_000_000})
-      },
+      littleRoom,
       move(3, 4),
       /the disk of node 4 would be over resource_limit_rate/,
       '--force=placement',
+    ],
+    [
+      'a replica that would fill the disk of every target',
+      littleRoom,
+      move(3, null),
+      /no server can take/,
+      'disk space',
     ],
     [
       'a target in the same rack as another replica',
