@@ -116,3 +116,17 @@ test('the engine is closed if the checkpoints cannot be listed after it was open
   const server = await started(root, {...disk, list}, {openEngine})
   expect([server.partitions.info([], false)[0]?.error, open]).toEqual([expect.stringContaining('EMFILE'), 0])
 })
+
+test.each(['EACCES', 'EPERM'])('a checkpoint that fails with %s is not taken for a damaged one', async (code) => {
+  const root = await newDirectory()
+  const first = await serverOn(root, disk)
+  await put(first, 'abc')
+  await first.stop()
+  const checkpoints = join(root, 'data', '1', 'checkpoints')
+  const before = (await readdir(checkpoints)).sort()
+  const link: Disk['link'] = (from, to) =>
+    from.startsWith(checkpoints) ? Promise.reject(Object.assign(new Error(code), {code})) : disk.link(from, to)
+  const server = await started(root, {...disk, link})
+  expect(server.partitions.info([], false)[0]?.error).toContain(code)
+  expect((await readdir(checkpoints)).sort()).toEqual(before)
+})
