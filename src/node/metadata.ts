@@ -44,12 +44,18 @@ export async function openMetadata(stack: StartStack, options: MetadataOptions):
   return store
 }
 
-/** With another name, the master would begin a second, empty cluster in the same store. Errors: CONFIG_ERROR. */
-async function requireOwnCluster(store: MetaStore, {all, cluster}: Keys, signal: AbortSignal): Promise<void> {
-  if ((await store.count(all, {signal})) > 0) return
-  const others = await clusterNames((await store.range('/', {keysOnly: true, signal})).kvs)
+/**
+ * With another name, the master would begin a second, empty cluster in the same store. Only the account `root` shows that a
+ * master has run under a name: other nodes write records as soon as the store answers. Errors: CONFIG_ERROR.
+ */
+export async function requireOwnCluster(store: MetaStore, keys: Keys, signal: AbortSignal): Promise<void> {
+  const own = keys.user('root')
+  if ((await store.get(own, {signal})) !== null) return
+  const {kvs} = await store.range('/', {keysOnly: true, signal})
+  // Another master of this cluster may have created the account between the two reads.
+  const others = await clusterNames(kvs.filter(({key}) => key !== own && key.endsWith('/user/root')))
   if (others.length === 0) return
-  const detail = sentence`the metadata of this master belongs to cluster ${others.join(', ')}, but the configuration is for cluster ${cluster}`
+  const detail = sentence`the metadata of this master belongs to cluster ${others.join(', ')}, but the configuration is for cluster ${keys.cluster}`
   const hint = sentence`Correct global.name, or set global.data to another directory.`
   throw new CodedError('CONFIG_ERROR', detail, {hint})
 }
