@@ -29,6 +29,8 @@ describe('the etcd of three masters with [tls]', () => {
     const files = Object.entries({...(await authority.sign('node')), ca_file: authority.ca_file})
     const tls = files.map(([key, path]) => `${key} = "${path}"`).join('\n')
     cluster = await TestCluster.start({masters: 3, withAuth: true, global: `[tls]\n${tls}`})
+    // Two masters are enough for the cluster to be ready.
+    for (const {process} of cluster.masters) await process.whenReady()
     await cluster.createSpace({name: 'space', partition_num: 1, replica_num: 1, dimension: 2})
     writer = (async () => {
       for (; isWriting; await delay(100)) {
