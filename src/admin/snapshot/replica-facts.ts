@@ -76,14 +76,16 @@ export function nodesReporting(observed: ObservedPartition, text: string): NodeI
   return running(observed).flatMap(({node, info}) => (info.error?.includes(text) ? node : []))
 }
 
+const isDamaged = ({info}: RunningReplica) => /corrupt/i.test(info.error ?? '')
+
 /** The replicas whose servers report damaged data, and therefore do not serve them. */
 export function damagedReplicas(observed: ObservedPartition): readonly RunningReplica[] {
-  return running(observed).filter(({info}) => /corrupt/i.test(info.error ?? ''))
+  return running(observed).filter(isDamaged)
 }
 
 /** The replicas that are closed for another reason than damage, such as a denied access. They may have all documents. */
 export function closedUndamaged(observed: ObservedPartition): readonly RunningReplica[] {
-  return running(observed).filter((replica) => replica.info.error && !damagedReplicas(observed).includes(replica))
+  return running(observed).filter((replica) => replica.info.error && !isDamaged(replica))
 }
 
 /**

@@ -8,7 +8,7 @@ import type {PartitionRole} from '../../entity/partition-change.js'
 import {fieldSince, fieldsVersionOf, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, exhausted, paramError} from '../../errors/coded-error.js'
 import {decodeDocuments, encodeDocuments} from '../../rpc/document-codec.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import {type ItemResult, onlyIds} from '../../rpc/ps-messages.js'
@@ -205,9 +205,7 @@ export class PartitionWrites {
 
   #assertRoom(): void {
     if (!this.parts.settings.exhausted) return
-    throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `partition ${this.parts.id} resource exhausted`, {
-      retryable: true,
-    })
+    throw exhausted(`partition ${this.parts.id} resource exhausted`)
   }
 
   async #propose(command: Command): Promise<CommandResult> {
@@ -232,9 +230,7 @@ export class PartitionWrites {
     const {room, confirmation} = this.parts.opened()
     confirmation.assertPossible(`partition ${this.parts.id}`)
     if (!room.isHolding) return
-    throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `partition ${this.parts.id}: the disk is full`, {
-      retryable: true,
-    })
+    throw exhausted(`partition ${this.parts.id}: the disk is full`)
   }
 }
 

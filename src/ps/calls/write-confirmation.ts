@@ -1,5 +1,5 @@
 import type {NodeId} from '../../entity/ids.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {exhausted} from '../../errors/coded-error.js'
 import type {RaftReport} from '../../raft/status.js'
 import {LogProgress} from '../replica/log-progress.js'
 
@@ -30,6 +30,6 @@ export class WriteConfirmation {
   assertPossible(name: string): void {
     if (this.#missing.length === 0) return
     const detail = `${name}: too few replicas store new writes; those on nodes ${this.#missing.join(', ')} do not: their disks may be full, or a raft port is blocked`
-    throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true})
+    throw exhausted(detail)
   }
 }

@@ -2,7 +2,7 @@
 
 import type {NodeId} from '../../entity/ids.js'
 import {InFlight} from '../../env/tasks/in-flight.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError, exhausted, refused} from '../../errors/coded-error.js'
 import type {Entry} from '../../raft/entry.js'
 import type {ChangeProposalRefusal, ProposalRefusal} from '../../raft/proposal.js'
 
@@ -64,7 +64,7 @@ export function refusalOf(
     case 'leadership is being transferred':
       return new CodedError('PARTITION_NO_LEADER', detail, {retryable: true})
     case 'too much is uncommitted':
-      return new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true})
+      return exhausted(detail)
     default:
       return refused(detail)
   }

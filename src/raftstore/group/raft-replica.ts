@@ -252,8 +252,7 @@ export class RaftReplica<Result> {
    */
   async propose(command: Uint8Array): Promise<Result> {
     assert(command.length > 0 && command[0] !== 0, 'a command begins with a byte that is not zero')
-    if (this.#writer.isFull)
-      throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `${this.#name}: the disk is full`, {retryable: true})
+    if (this.#writer.isFull) throw exhausted(`${this.#name}: the disk is full`)
     const proposed = this.#running().propose(command)
     if (!proposed.isAccepted) throw this.#refusal(proposed.reason)
     this.#drive.soon()
