@@ -4,6 +4,7 @@
  * The text must be one that the parser has accepted. Paths are in lower case, because keys match in any case, and contain the
  * index of each element, for example `masters[1].api_port`.
  */
+
 export interface TomlSpan {
   readonly start: number
   /** Offset of the first character after the span. */

@@ -43,7 +43,7 @@ export async function clusterKeyValues(meta: MetaReading): Promise<Map<string, K
 /** Enough to find the clusters without reading all keys of a large one. */
 const keysMax = 20_000
 
-/** The clusters that the first of these keys belong to. Keys of other programs, which may use the same etcd, are skipped. */
+/** The names of the clusters in the first `keysMax` keys. Keys of other programs, which may use the same etcd, are skipped. */
 export async function clusterNames(kvs: AsyncIterable<KeyValue> | Iterable<KeyValue>): Promise<string[]> {
   const names = new Set<string>()
   let count = 0

@@ -166,7 +166,7 @@ export class EtcdSupervisor {
         join(dataDir, 'member', 'snap', 'db'),
       ].map((path) => disk.exists(path)),
     )
-    // Etcd takes a log that it may not read for none, and then reports only that it cannot join the others.
+    // Throws if the WAL is unreadable. Etcd would treat it as missing, and report only that it cannot join the cluster.
     if (wal) await disk.list(join(dataDir, 'member', 'wal'))
     if (snap && !wal)
       throw new CodedError('DATA_CORRUPT', `${dataDir}/member contains a database, but its log (wal) is missing`, {

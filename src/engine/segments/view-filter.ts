@@ -65,7 +65,7 @@ async function mixedRows(view: PartView, filter: Filter, schema: EngineSchema, p
   return rowSetOf(await matchesAmong(view.live?.bitmap ?? fullBitmap(view.count), filter, meeting))
 }
 
-/** The words of one analyser mean nothing in the index of another. By `replaced`, a router retries when it has caught up. */
+/** Terms of one analyser do not match an index built with another. `replaced` makes the router retry once its metadata is current. */
 function requireAnalyser({texts}: EngineSchema, {field, analyser}: WordCondition): void {
   if (!texts.some((column) => column.field === field && column.analyser !== analyser)) return
   const detail = `the router and the partition have different analysers for field:[${field}], repeat later`

@@ -104,6 +104,7 @@ class RotatingFile {
     if (this.#lost > 0) {
       this.#weight = this.#lost
       this.#lost = 0
+      // Writes the notice, through a nested call of this method.
       this.onLost(this.#weight)
     }
     const weight = this.#weight

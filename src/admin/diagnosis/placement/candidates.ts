@@ -23,7 +23,7 @@ export function labelOf(snapshot: ClusterSnapshot, node: NodeId): string {
 
 export class Candidates {
   readonly #load: Map<NodeId, number>
-  /** The bytes that earlier steps of a plan copy to each server. Their sources free none, because of quarantine. */
+  /** The bytes that earlier steps of a plan copy to each server. A move frees no space at its source, which quarantines the replica. */
   readonly #addedBytes = new Map<NodeId, number>()
   readonly #eligible = new Map<string, readonly Server[]>()
   /** Servers whose disk or memory is full. They refuse writes, so they get neither replicas nor leaders. */

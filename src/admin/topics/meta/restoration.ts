@@ -2,7 +2,7 @@
  * Restores the metadata from a backup or a snapshot file.
  *
  * - Records that only running processes can maintain are not touched: those of servers, routers, members, locks and duties
- *   would be wrong as soon as they were written. How servers were started is restored only while none is up.
+ *   would be wrong as soon as they were written. Records of `started-servers` are restored only while no server is up.
  * - A sequence is never lowered. Otherwise ids that were allocated since the backup would be allocated again.
  * - Accounts are left alone if the file has none, as the copy that commands keep. Every cluster has one.
  * - Records are written first and deleted last, in transactions of at most 128 keys. Each transaction is guarded by

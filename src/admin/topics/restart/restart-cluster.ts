@@ -63,7 +63,7 @@ export async function prepareClusterRestart(
     const other = begun.version === null ? action : `${action} --upgrade (${begun.version})`
     throw refused(sentence`another restart is unfinished: ${other}`, 'vearchctl tasks cancel restart')
   }
-  // The masters would carry it out with the key that they have now, and each process would return with the other.
+  // Each restarted process would use the new signkey, which the processes that still run reject.
   if (begun === undefined && snapshot.isSignkeyRefused) {
     const hint = sentence`to change the signkey, first add the new one as second_signkey, and restart with that`
     throw refused(sentence`the running servers do not accept the signkey of the configuration`, hint)

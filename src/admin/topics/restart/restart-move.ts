@@ -84,10 +84,10 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
   return {do: 'ask', process, record: {...record, ...turn, ...asking}}
 }
 
-/** A server without replicas has this long to return, like any other. */
+/** How long a restart waits for a server that has no replicas before it skips that server. */
 const returnMs = 60_000
 
-/** Whether the turn is that of a partition server that has not returned, and whose replicas are elsewhere now. */
+/** Whether the current step waits for a partition server that is still down and no longer has replicas. */
 function wasReplaced({steps, at, changedMs}: RollingRestart, snapshot: ClusterSnapshot): boolean {
   const [, id] = /^node (\d+)/.exec(steps[at]?.name ?? '') ?? []
   if (id === undefined || snapshot.takenAtMs - changedMs < returnMs) return false
