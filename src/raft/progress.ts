@@ -18,7 +18,7 @@ export interface Progress {
   next: number
   /** A probe is in flight, and the leader waits for its reply. */
   isPaused: boolean
-  /** An append may have been lost. An empty append checks this, and is sent even when the window is full. */
+  /** An append may have been lost, or a probe is due. An empty append checks this, and is sent even when the window is full. */
   mustCheck: boolean
   /** The entries to send next are being loaded into memory. */
   awaitsEntries: boolean

@@ -48,7 +48,8 @@ export function handleHeartbeatReply(core: Core, {from, round}: HeartbeatReply):
   progress.isPaused = false
   progress.awaitsEntries = false
   progress.round = Math.max(progress.round, round)
-  progress.mustCheck = progress.match < lastIndex(core)
+  // Only an accepted append ends a probe, so one is sent even if the follower has every entry.
+  progress.mustCheck = progress.match < lastIndex(core) || progress.mode === 'probe'
 }
 
 /**
@@ -68,7 +69,7 @@ function flushTo(core: Core, to: NodeId, progress: Progress): void {
   if (progress.mode === 'snapshot' || progress.awaitsEntries) return
   const {commit} = core.log
   if (progress.mode === 'probe') {
-    const isOwed = progress.match < lastIndex(core) || progress.commitSent < commit
+    const isOwed = progress.mustCheck || progress.match < lastIndex(core) || progress.commitSent < commit
     if (isOwed && !progress.isPaused) sendAppend(core, to, progress)
     return
   }
