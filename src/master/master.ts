@@ -214,7 +214,7 @@ export class Master {
         await this.recovery.plan(call)
         await strays.retireAll(call)
       },
-      isLost: this.recovery.isLost,
+      isOverdue: this.recovery.isOverdue,
     })
   }
 

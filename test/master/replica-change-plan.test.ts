@@ -15,7 +15,7 @@ interface GroupState {
   /** Nodes that are alive according to the metadata, but do not answer. */
   readonly silent?: readonly number[]
   readonly none?: readonly number[]
-  readonly lost?: readonly number[]
+  readonly isOverdue?: boolean
   /** Learners that have nearly all entries. */
   readonly caughtUp?: readonly number[]
   readonly isRecorded?: boolean
@@ -35,7 +35,7 @@ function membershipIn({voters, learners = [], joint = false}: GroupState): Membe
 }
 
 function observedGroup(state: GroupState): ObservedGroup {
-  const {voters, learners = [], leader = voters[0], dead = [], silent = [], none = [], lost = []} = state
+  const {voters, learners = [], leader = voters[0], dead = [], silent = [], none = []} = state
   const members = [...voters, ...learners]
   const nodes = [...new Set([...members, state.change.add, state.change.remove])].filter((node) => node !== undefined)
   const holdings = new Map<NodeId, Holding>()
@@ -62,7 +62,7 @@ function observedGroup(state: GroupState): ObservedGroup {
           },
     holdings,
     isAlive: (node) => !dead.includes(node),
-    isLost: (node) => lost.includes(node),
+    isOverdue: state.isOverdue ?? false,
     isRecorded: state.isRecorded ?? true,
   }
 }
@@ -274,9 +274,14 @@ describe('the next step of a change that is cancelled and', () => {
       'learner 4',
     ],
     [
-      'was automatic: it is cancelled when the new node has failed, too',
-      {voters: three, dead: [3, 4], lost: [3, 4], change: {...move(3, 4), ...auto}},
-      'cancel: node 4 has failed, too',
+      'has waited too long for its new node: it is cancelled',
+      {voters: three, dead: [4], isOverdue: true, change: {...move(3, 4), step: 'learn'}},
+      'cancel: node 4 is down',
+    ],
+    [
+      'loses its new node after a long copy: it waits',
+      {voters: three, learners: [4], dead: [3, 4], isOverdue: true, change: {...move(3, 4), ...auto, step: 'catch_up'}},
+      'wait at learn for node 4 to be up',
     ],
     [
       'was automatic: it continues once the new node is promoted',

@@ -3,7 +3,7 @@
  * once.
  */
 import {once} from 'node:events'
-import {afterAll, beforeAll, beforeEach, expect} from 'vitest'
+import {afterAll, beforeAll, beforeEach, expect, onTestFinished} from 'vitest'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {ReplicaChange} from '../../src/entity/replica-change.js'
 import {platformSignalOf} from '../../src/env/tasks/stop.js'
@@ -250,4 +250,57 @@ it('a server that has failed for too long is replaced automatically', async () =
   } finally {
     await harness.stop()
   }
+})
+
+describe('with automatic recovery, and spare servers without replicas', () => {
+  const lastChange = async (): Promise<ReplicaChange | undefined> =>
+    (await harness.call('GET', '/schedule/replica_changes')).data.changes[0]
+
+  /** Nodes 1 and 2 lead and stay; node 3 has the third replica of each partition; nodes 4 and 5 are spare. */
+  async function startWithSpares(partitions: number): Promise<void> {
+    await start(3, {partition_num: partitions, replica_num: 3}, {autoRecoverAfterSeconds: 1})
+    onTestFinished(() => harness.stop())
+    for (let id = 1; id <= partitions; id++) harness.groups.lead(partitionId(id), nodeId(1))
+    for (const node of [4, 5]) await harness.addServer(node)
+  }
+
+  it.each(['auto_recover', 'move_replica'])('a change (%s) does not wait forever for its target', async (reason) => {
+    await startWithSpares(1)
+    server(4).behaviour.joinPartition = () =>
+      Promise.reject(new CodedError('SERVICE_UNAVAILABLE', 'busy', {retryable: true}))
+    if (reason === 'auto_recover') await server(3).stop()
+    else await harness.call('POST', '/partitions/move_replica', {partition_ids: [1], from: 3, to: 4, wait: false})
+    await until('the change waits', async () => (await lastChange())?.step === 'learn')
+    await server(4).stop()
+    await until('the change is cancelled', async () => (await lastChange())?.state === 'cancelled')
+    expect(await lastChange()).toMatchObject({reason, add: 4, error: {msg: 'node 4 is down'}})
+    expect((await replicas()).sort()).toEqual([1, 2, 3])
+  })
+
+  it('a server gets only the replicas that its disk has room for', async () => {
+    await startWithSpares(3)
+    const usage = (used: number) => ({total_in_bytes: 100, used_in_bytes: used, free_in_bytes: 100 - used})
+    const report = (node: number, used: number, partition_infos: object[] = []) => {
+      const stats = {fs: usage(used), mem: usage(0), resource_limit_rate: 0.9, partition_infos}
+      server(node).behaviour.stats = async () => stats as never
+    }
+    report(
+      1,
+      60,
+      [1, 2, 3].map((pid) => ({pid, size: 20})),
+    )
+    report(4, 75)
+    report(5, 45)
+    // The copies do not end, so the reports stay true.
+    for (const node of [4, 5])
+      server(node).behaviour.joinPartition = () =>
+        Promise.reject(new CodedError('SERVICE_UNAVAILABLE', 'busy', {retryable: true}))
+    await server(3).stop()
+    await until(
+      'several rounds have passed',
+      () => server(5).calls.filter((call) => call === 'joinPartition').length > 8,
+    )
+    const {data} = await harness.call('GET', '/schedule/replica_changes')
+    expect(data.changes.map(({add}: ReplicaChange) => add)).toEqual([5, 5])
+  })
 })

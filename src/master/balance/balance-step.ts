@@ -13,6 +13,7 @@ import type {PartitionInfo, ServerStats} from '../../entity/report.js'
 import {isBeingCreated} from '../../entity/space.js'
 import type {LiveView} from '../../meta/live-view.js'
 import {type AntiAffinity, eligibilityOf, labelsOf, placeOne} from '../spaces/placement.js'
+import {hasRoom} from '../spaces/room.js'
 
 export type BalanceView = Pick<
   LiveView,
@@ -69,14 +70,6 @@ function isSound(info: PartitionInfo | undefined): boolean {
   return !lagging && info.leaderless_ms === undefined
 }
 
-/** Without `stats`, every server is assumed to have room. */
-function hasRoom(stats: ServerStats | undefined, bytes: number): boolean {
-  if (stats === undefined) return true
-  const {fs, mem, resource_limit_rate: limit = 1} = stats
-  const share = (fs.used_in_bytes + bytes) / (fs.used_in_bytes + fs.free_in_bytes)
-  return share < limit - diskReserve && mem.used_in_bytes < limit * mem.total_in_bytes
-}
-
 /** The transfer between the two replicas of a partition whose numbers of leaders differ most, if by two or more. */
 export function leaderStep(view: BalanceView, stats: ReadonlyMap<NodeId, ServerStats>): BalanceStep | null {
   const led = [...view.spaces.values()].flatMap(({partitions}) =>
@@ -87,7 +80,8 @@ export function leaderStep(view: BalanceView, stats: ReadonlyMap<NodeId, ServerS
   for (const {id, replicas, from} of led) {
     for (const to of replicas) {
       const gap = (load.get(from) ?? 0) - (load.get(to) ?? 0)
-      if (gap <= widest || view.cordoned.has(from) || view.cordoned.has(to) || !hasRoom(stats.get(to), 0)) continue
+      if (gap <= widest || view.cordoned.has(from) || view.cordoned.has(to) || !hasRoom(stats.get(to), 0, diskReserve))
+        continue
       ;[best, widest] = [{moves: 'leader', partition: id, from, to}, gap]
     }
   }
@@ -122,7 +116,7 @@ export function replicaStep(
     const takers = [...view.servers.values()].filter(
       ({name}) =>
         loadOf(from) - loadOf(name) >= Math.max(diskGapMin, weight(bytes, from) + weight(bytes, name)) &&
-        hasRoom(stats.get(name), bytes),
+        hasRoom(stats.get(name), bytes, diskReserve),
     )
     const to = placeOne(takers, load, {...eligibilityOf(view, space), holders: replicas, leaves: from, labelOf})
     if (to !== null) return {moves: 'replica', partition: id, from, to}

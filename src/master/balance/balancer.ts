@@ -15,7 +15,7 @@ import type {LastTransfer, Notice} from '../../entity/routine.js'
 import {putRecord} from '../../meta/repository.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import type {ReplicaChanges} from '../replicas/replica-changes.js'
-import {callServer, onAll, reportTimeoutMs} from '../servers/partition-servers.js'
+import {reportTimeoutMs, statsOfServers} from '../servers/partition-servers.js'
 import type {AntiAffinity} from '../spaces/placement.js'
 import type {LeaderElectedTask} from '../tasks/leader-elected-task.js'
 import {RepeatedRounds} from '../tasks/repeated-rounds.js'
@@ -88,10 +88,9 @@ export class Balancer {
     // A cluster that is even by its records is not asked.
     if (this.settings.mode !== 'disk' && this.#next(new Map()) === null) return
     if (!(await this.task.isHeldHere(call))) return
-    const reports = await onAll([...view.servers.values()], call, async (server, own) => {
-      return [server.name, await callServer(dependencies, server, 'stats', {}, own, reportTimeoutMs)] as const
-    })
-    const stats = new Map(reports)
+    const stats = await statsOfServers(dependencies, call)
+    const silent = [...view.servers.keys()].find((node) => !stats.has(node))
+    if (silent !== undefined) return this.#wait(`node ${silent} does not answer`)
     const members = (await repository.store.memberReports?.({signal: call.signal, timeoutMs: reportTimeoutMs})) ?? []
     if (members.some(({status, errors}) => status === null || errors.length > 0)) return this.#wait('etcd is not well')
     const fault = this.#unrest() ?? faultIn(view, stats)

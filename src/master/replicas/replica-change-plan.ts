@@ -22,8 +22,8 @@ import type {GroupAnswers} from './observe-group.js'
 /** The observed state of a partition's group. */
 export interface ObservedGroup extends GroupAnswers {
   readonly isAlive: (node: NodeId) => boolean
-  /** Whether the node failed so long ago that its replicas are to be rebuilt elsewhere. */
-  readonly isLost: (node: NodeId) => boolean
+  /** Whether the change has been at its step for so long that automatic recovery gives up on a server. */
+  readonly isOverdue: boolean
   /** Whether the space's record already has the leader's voters, and the replica count that results from the change. */
   readonly isRecorded: boolean
 }
@@ -78,18 +78,17 @@ export function nextStep(change: ReplicaChange, observed: ObservedGroup): NextSt
   return {step: 'end', state: isCancelled ? 'cancelled' : 'done'}
 }
 
-/** An automatic change is cancelled when the reason for it is gone. */
+/** A change that waits for a dead target would block the recovery of its partition. A recovery is needless if its server is back. */
 function reasonToCancel(
-  {reason, state, add, remove}: ReplicaChange,
-  {isAlive, isLost}: ObservedGroup,
+  {reason, state, step, add, remove}: ReplicaChange,
+  {isAlive, isOverdue}: ObservedGroup,
   isPromoted: boolean,
 ): string | null {
   if (state !== 'running' || isPromoted) return null
-  // A move that waits for its target would block the recovery of its partition.
-  if (reason === 'auto_balance' && add !== undefined && !isAlive(add)) return `node ${add} is down`
-  if (reason !== 'auto_recover') return null
-  if (remove !== undefined && isAlive(remove)) return `node ${remove} is up again`
-  return add !== undefined && isLost(add) ? `node ${add} has failed, too` : null
+  // A change goes back to `learn` when its target goes down. A target without replicas has no fail record that tells since when.
+  const hasWaited = reason === 'auto_balance' || (step === 'learn' && isOverdue)
+  if (hasWaited && add !== undefined && !isAlive(add)) return `node ${add} is down`
+  return reason === 'auto_recover' && remove !== undefined && isAlive(remove) ? `node ${remove} is up again` : null
 }
 
 function addMember(add: NodeId, remove: NodeId | undefined, leader: ReplicaReport, observed: ObservedGroup): NextStep {

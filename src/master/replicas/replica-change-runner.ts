@@ -41,7 +41,7 @@ export interface RunnerParts {
   readonly task: LeaderElectedTask
   /** Plans automatic work: recoveries that are due, and the retirement of stray replicas. */
   readonly plan: (call: Call) => Promise<void>
-  readonly isLost: ObservedGroup['isLost']
+  readonly isOverdue: (sinceSeconds: number) => boolean
 }
 
 export class ReplicaChangeRunner {
@@ -116,7 +116,7 @@ export class ReplicaChangeRunner {
   }
 
   async #observe(change: ReplicaChange, space: Space, call: Call): Promise<ObservedGroup> {
-    const {dependencies, isLost} = this.parts
+    const {dependencies, isOverdue} = this.parts
     const {replicas = []} = space.partitions.find(({id}) => id === change.partition_id) ?? {}
     const asked = {id: change.partition_id, replicas}
     const {leader, holdings} = await observeGroup(dependencies, space, asked, [change.add, change.remove], call)
@@ -124,7 +124,7 @@ export class ReplicaChangeRunner {
       leader,
       holdings,
       isAlive: (node) => dependencies.view.servers.has(node),
-      isLost,
+      isOverdue: isOverdue(change.since),
       isRecorded: leader === null || isRecorded(space, change, leader.membership.voters),
     }
   }

@@ -11,14 +11,17 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {isUnderWay} from '../../entity/replica-change.js'
+import type {ServerStats} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
-import {CodedError, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
+import {CodedError, paramError, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {absent, unchanged} from '../../meta/repository.js'
 import {type Call, type Dependencies, whenServersSeen} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
 import type {FailServers} from '../servers/fail-servers.js'
+import {statsOfServers} from '../servers/partition-servers.js'
 import {type AntiAffinity, eligibilityOf, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
+import {withRoomFor} from '../spaces/room.js'
 import type {ReplicaChanges} from './replica-changes.js'
 import type {WantedChange} from './replica-guards.js'
 
@@ -66,7 +69,7 @@ export class ServerRecovery {
     const load = replicasPerServer(view)
     const wanted = (await this.#held(lost.name, call)).map(({space, partition}): WantedChange => {
       const isThere = (partition.replicas ?? []).includes(add)
-      const place = isThere ? this.#place(space, partition, lost.name, load) : add
+      const place = isThere ? this.#place(space, partition, lost.name, load, [...view.servers.values()]) : add
       if (place !== null) return {partition: partition.id, remove: lost.name, add: place}
       const detail = `partition:[${partition.id}] already has a replica on node:[${add}], and no other server can take one; start more servers`
       throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true})
@@ -94,61 +97,48 @@ export class ServerRecovery {
   /** Begins the recoveries that are due, and deletes the records of failed servers that hold no replicas. */
   async plan(call: Call): Promise<void> {
     const {view} = this.dependencies
-    for (const node of view.failServers.keys()) {
+    for (const [node, {time_stamp: since}] of view.failServers) {
       const holds = [...view.spaces.values()].some(
         (space) => listed({partitions: everyPartition(space)}, node).length > 0,
       )
       if (!holds) await this.#forgetFailed(node, call)
-      else if (this.settings.isAutomatic && this.isLost(node)) await this.#recoverAutomatically(node, call)
+      else if (!view.servers.has(node) && this.isOverdue(since)) await this.#recoverAutomatically(node, call)
     }
   }
 
-  /** Whether the server has been gone for so long that its replicas are to be rebuilt elsewhere. */
-  isLost = (node: NodeId): boolean => {
-    const {view, clock} = this.dependencies
-    const record = view.failServers.get(node)
-    if (record === undefined || view.servers.has(node)) return false
-    const {afterSeconds} = this.settings
-    return clock.wallMs() / 1_000 - record.time_stamp >= (afterSeconds < 0 ? afterSecondsDefault : afterSeconds)
+  /** Whether recovery is automatic, and no longer waits for a server that has been gone since that time. */
+  isOverdue = (sinceSeconds: number): boolean => {
+    const {isAutomatic, afterSeconds} = this.settings
+    const goneSeconds = this.dependencies.clock.wallMs() / 1_000 - sinceSeconds
+    return isAutomatic && goneSeconds >= (afterSeconds < 0 ? afterSecondsDefault : afterSeconds)
   }
 
   async #recoverAutomatically(node: NodeId, call: Call): Promise<void> {
-    const {view} = this.dependencies
+    const {view, log} = this.dependencies
     const load = replicasPerServer(view)
     const now = this.dependencies.clock.wallMs() / 1_000
-    let underWay = [...view.replicaChanges.values()].filter(
-      (change) => change.reason === 'auto_recover' && isUnderWay(change),
-    ).length
+    const running = [...view.replicaChanges.values()].filter(isUnderWay)
+    const isFull = () => running.filter(({reason}) => reason === 'auto_recover').length >= automaticMax
+    let stats: ReadonlyMap<NodeId, ServerStats> | undefined
     for (const space of view.spaces.values()) {
       for (const member of listed(space, node)) {
         const {id: partition} = member
         const last = view.replicaChanges.get(partition)
         const isPausing = last?.reason === 'auto_recover' && now - (last.ended ?? 0) < pauseSeconds
-        if (underWay >= automaticMax || (last !== undefined && isUnderWay(last)) || isPausing) continue
-        const add = this.#place(space, member, node, load)
-        const refusal =
-          add === null ? 'no server can take the replica' : await this.#begin({partition, add, remove: node}, call)
-        if (refusal === null) underWay++
-        this.#logRefusal(partition, node, refusal)
+        if (isFull() || (last !== undefined && isUnderWay(last)) || isPausing) continue
+        stats ??= await statsOfServers(this.dependencies, call)
+        const takers = withRoomFor(partition, [...view.servers.values()], stats, running)
+        const add = this.#place(space, member, node, load, takers)
+        try {
+          if (add === null) throw refused('no server that may take the replica is up and has room for it')
+          running.push(...(await this.changes.begin([{partition, add, remove: node}], {reason: 'auto_recover'}, call)))
+          this.#refusals.delete(partition)
+        } catch (thrown) {
+          const reason = toCodedError(thrown).message
+          if (this.#refusals.get(partition) !== reason) log.warn('master.recovery.refused', {partition, node, reason})
+          this.#refusals.set(partition, reason)
+        }
       }
-    }
-  }
-
-  /** Returns the reason if it is refused, or null if it has begun. */
-  async #begin(wanted: WantedChange, call: Call): Promise<string | null> {
-    try {
-      await this.changes.begin([wanted], {reason: 'auto_recover'}, call)
-      return null
-    } catch (thrown) {
-      return toCodedError(thrown).message
-    }
-  }
-
-  #logRefusal(partition: PartitionId, node: NodeId, refusal: string | null): void {
-    if (refusal === null) this.#refusals.delete(partition)
-    else if (this.#refusals.get(partition) !== refusal) {
-      this.#refusals.set(partition, refusal)
-      this.dependencies.log.warn('master.recovery.refused', {partition, node, reason: refusal})
     }
   }
 
@@ -171,9 +161,15 @@ export class ServerRecovery {
   }
 
   /** Chooses a server for the replica that the node held and counts it in `load`. Null if no server can take it. */
-  #place(space: Space, {replicas: holders = []}: Partition, leaves: NodeId, load: Map<NodeId, number>): NodeId | null {
+  #place(
+    space: Space,
+    {replicas: holders = []}: Partition,
+    leaves: NodeId,
+    load: Map<NodeId, number>,
+    takers: readonly Server[],
+  ) {
     const {view} = this.dependencies
-    const node = placeOne([...view.servers.values()], load, {
+    const node = placeOne(takers, load, {
       ...eligibilityOf(view, space),
       holders,
       leaves,

@@ -5,6 +5,7 @@
 import {setMaxListeners} from 'node:events'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
+import type {ServerStats} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
 import {someAtOnce} from '../../env/tasks/some-at-once.js'
 import {CodedError, isError, toCodedError} from '../../errors/coded-error.js'
@@ -84,6 +85,13 @@ export function callServer<M extends PsMethod>(
     timeoutMs: Math.min(timeoutMs, call.remainingMs()),
     signal: call.signal,
   })
+}
+
+/** The stats of the live servers, without those that do not answer in time. */
+export async function statsOfServers(dependencies: Dependencies, call: Call): Promise<Map<NodeId, ServerStats>> {
+  const ask = (node: NodeId) => callServer(dependencies, node, 'stats', {}, call, reportTimeoutMs)
+  const outcomes = await onEach([...dependencies.view.servers.keys()], ask)
+  return new Map(outcomes.flatMap((outcome) => (outcome.ok ? [[outcome.item, outcome.value]] : [])))
 }
 
 /** Calls the partition's leader. If a server no longer leads, the call follows its hint to the new leader. */
