@@ -2,10 +2,10 @@
  * Replica moves and server replacements on real processes, during writes. The members of a partition change, but its
  * clients must not notice it. Every history of requests is checked.
  */
-import {readdir, readFile, rm} from 'node:fs/promises'
+import {readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
-import {afterAll, beforeAll, describe, expect, it} from 'vitest'
+import {afterAll, beforeAll, describe, expect, it, onTestFinished} from 'vitest'
 import {spaceId} from '../../src/entity/ids.js'
 import type {ReplicaChange} from '../../src/entity/replica-change.js'
 import {systemClock} from '../../src/env/clock.js'
@@ -368,6 +368,28 @@ describe('a server that does not return', () => {
     )
     expect((await partitions(cluster))[0]?.replicas).toEqual(before)
     expect(await changeOf(cluster, 1)).toEqual(change)
+  })
+})
+
+describe('automatic recovery', () => {
+  it('takes another spare server if the first is lost, during writes', async () => {
+    const shape = {ps: 5, global: 'auto_recover_ps = true', psLines: 'replica_auto_recover_time = 1'}
+    const cluster = await clusterWith(shape, {partition_num: 1, replica_num: 3})
+    onTestFinished(() => cluster.stop())
+    const [lost = 0, ...staying] = (await partitions(cluster))[0]?.replicas ?? []
+    const [first = 0, second = 0] = [1, 2, 3, 4, 5].filter((node) => node !== lost && !staying.includes(node))
+    const [source, target] = [await serverOf(cluster, lost), await serverOf(cluster, first)]
+    const traffic = new Traffic(cluster)
+    // It keeps its lease, and cannot take the replica.
+    await writeFile(join(target.data, 'data'), '')
+    await source.process.end('SIGKILL')
+    await until('the recovery has begun', async () => (await changeOf(cluster, 1))?.step === 'learn')
+    await target.process.end('SIGKILL')
+    expect(await ended(cluster, 1)).toMatchObject({add: first, state: 'cancelled'})
+    await until('the next recovery has begun', async () => (await changeOf(cluster, 1))?.add === second, 120_000)
+    expect(await ended(cluster, 1)).toMatchObject({remove: lost, state: 'done'})
+    expect((await partitions(cluster))[0]?.replicas).toEqual([...staying, second].sort())
+    await traffic.stopAndCheck()
   })
 })
 

@@ -389,7 +389,7 @@ export class Cluster {
   #config(): Config {
     const {global, ps, masters, router, ...others} = requireConfig(embeddedConfig('/'))
     const [master] = masters
-    const {retainLogs, diffCount, heartbeatMs, segmentBytes} = this.runConfig.cluster
+    const {retainLogs, diffCount, heartbeatMs, segmentBytes, recoverAfterSeconds} = this.runConfig.cluster
     const addresses = [...this.supervisors].flatMap(([place, {host}]) => (place.startsWith('master/') ? host.ip : []))
     const balance = {auto_balance: this.runConfig.cluster.balance ?? 'off', auto_balance_time: 1} as const
     const {routine} = this.runConfig
@@ -402,6 +402,7 @@ export class Cluster {
         resource_limit_rate: 1,
         skip_auth: routine !== 'keys',
         ...balance,
+        auto_recover_ps: recoverAfterSeconds !== undefined,
       },
       masters: addresses.flatMap((address, at) =>
         master === undefined ? [] : {...master, name: `m${at + 1}`, address},
@@ -412,6 +413,7 @@ export class Cluster {
         raft_retain_logs: retainLogs,
         raft_truncate_count: 1,
         delete_grace_time: 3,
+        replica_auto_recover_time: recoverAfterSeconds ?? ps.replica_auto_recover_time,
         scrub_interval: routine === 'scrub' ? 3 : ps.scrub_interval,
         raft_diff_count: diffCount,
         heartbeat_interval: heartbeatMs,

@@ -38,6 +38,8 @@ export interface ClusterShape {
   readonly segmentBytes: number
   /** `global.auto_balance`, with a calm of one second; off if absent. */
   readonly balance?: 'leaders' | 'replicas'
+  /** `ps.replica_auto_recover_time`; recovery is not automatic if absent. */
+  readonly recoverAfterSeconds?: number
 }
 
 export interface NetworkShape {

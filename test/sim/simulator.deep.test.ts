@@ -45,6 +45,23 @@ test('masters that balance between faults break no promise', {timeout: 10 * minu
   expect(steps).toBeGreaterThan(0)
 })
 
+test('masters that replace servers by themselves break no promise', {timeout: 10 * minutes}, async () => {
+  const pool = new WorkerPool(worker)
+  onTestFinished(() => pool.stop())
+  const counts = {ended: 0, cancelling: 0}
+  for (const seed of [1, 2, 3, 4, 5, 6]) {
+    const drawn = runConfigOf(seed, 60_000)
+    const cluster = {...drawn.cluster, servers: 5, spaces: [{partitions: 2, replicas: 3}], recoverAfterSeconds: 1}
+    const workload = {...drawn.workload, opsPerSecond: 10}
+    const runConfig = {...drawn, cluster, workload, faultRates: {isolate: 6, wipe: 2, stop: 4}}
+    const {result} = await pool.run({runConfig, plan: planOf(runConfig)})
+    expect([result.findings, result.error]).toEqual([[], null])
+    counts.ended += result.eventCounts['master.change.ended'] ?? 0
+    counts.cancelling += result.eventCounts['master.change.cancelling'] ?? 0
+  }
+  expect(counts.ended).toBeGreaterThan(counts.cancelling)
+})
+
 test.each([
   ['backups', 'restore.compared'],
   ['scrub', 'partition.checkpoint.damaged'],
