@@ -11,6 +11,8 @@ export interface PartitionRange {
 export interface PartitionRule {
   /** How often documents have moved because a range was divided. Vearch does not have it. */
   readonly divisions?: number
+  /** How often a range was dropped. Vearch does not have it. */
+  readonly drops?: number
   readonly type: string
   readonly field?: string
   /** The number of ranges. */

@@ -339,6 +339,49 @@ test('a renamed space keeps its schedule, and a shorter retention is a destructi
   expect(body.data?.[0]?.step).toBe('schedule backups of db/renamed, and keep them for 7d instead of 30d')
 })
 
+test.each([
+  ['added', ['space ranges add @ r3 2027-01-01', 'space ranges drop @ r3']],
+  ['undeleted', ['space ranges drop @ r1', 'space undelete @ --range r1']],
+])('a restore is refused between two changes of ranges that no shipment has seen (%s)', async (name, changes) => {
+  const [space, place] = [`db/${name}`, join(home, name)]
+  const ranges = [2024, 2026].map((year, at) => ({name: `r${at + 1}`, value: `${year}-01-01`}))
+  const fields = [
+    {name: 'd', type: 'date'},
+    {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}},
+  ]
+  await cluster.ask('POST', '/dbs/db/spaces', {
+    name,
+    fields,
+    replica_num: 3,
+    partition_rule: {type: 'RANGE', field: 'd', ranges},
+  })
+  await mkdir(place)
+  await cli('backup', 'schedule', space, '--to', place, '--log-every=15s')
+  const list = async () => (await cli('backup', 'list', space, '--from', place)).body.data ?? []
+  await until('the first backup is made', async () => (await list()).length > 0, 60_000, 300)
+  const change = async (line = '') =>
+    expect((await cli(...line.replace('@', space).split(' '))).body.error).toBeUndefined()
+  await change(changes[0])
+  const between = await nextSecond()
+  await nextSecond()
+  await change(changes[1])
+  const after = await nextSecond()
+  const isShipped = async () => (await list()).some((row) => Date.parse(String(row.until)) >= after * 1_000)
+  await until('the log is shipped', isShipped, 90_000, 300)
+  const {body} = await cli(
+    'backup',
+    'restore',
+    space,
+    '--from',
+    place,
+    '--as',
+    `${space}2`,
+    '--at',
+    secondText(between),
+  )
+  expect(body.error?.message).toContain('its partitions changed')
+})
+
 test('a schedule is moved away from a bucket that hangs', async ({onTestFinished}) => {
   const s3 = await S3Mock.start()
   onTestFinished(() => s3.stop())

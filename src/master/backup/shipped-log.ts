@@ -85,7 +85,8 @@ export class ShippedLog {
   }
 
   async #begin(id: number, space: Space, call: Call): Promise<LogRun> {
-    const run = {id, layout: partitionLayout(space), fieldsVersion: fieldsVersionOf(space), tracks: {}, holes: []}
+    const [layout, drops] = [partitionLayout(space), space.partition_rule?.drops]
+    const run = {id, layout, drops, fieldsVersion: fieldsVersionOf(space), tracks: {}, holes: []}
     const tracks = await onAll(space.partitions, call, async (partition, own) => {
       const {position, timeMs} = await this.#ask(run, space, partition, own)
       return [partition.id, {after: position.index, sinceMs: timeMs, ...position}] as const
@@ -104,7 +105,9 @@ export class ShippedLog {
       if (ended !== undefined) run = {...run, ended}
     })
     // Read afterwards, this proves that no other partition had documents of the space at the times that were answered.
-    if (partitionLayout(await this.#current(space, call)) === run.layout) return {run, failure: firstFailure(outcomes)}
+    const now = await this.#current(space, call)
+    if (partitionLayout(now) === run.layout && now.partition_rule?.drops === run.drops)
+      return {run, failure: firstFailure(outcomes)}
     return {run: {...before, ended: 'the space was replaced, or its partitions changed'}, failure: null}
   }
 

@@ -157,7 +157,10 @@ export class PartitionChanges {
         throw paramError(`partition name [${range}] is the only range left; to remove it, delete the space`)
       const dropped = space.partitions.filter((one) => one.name === range)
       const left = space.partitions.filter((one) => one.name !== range)
-      const after = {...withPartitions(space, left, {...rule, ranges}), version: space.version + 1}
+      const after = {
+        ...withPartitions(space, left, {...rule, ranges, drops: (rule.drops ?? 0) + 1}),
+        version: space.version + 1,
+      }
       const kept = {...space, partitions: dropped}
       const {value: db} = await findDb(this.dependencies, dbName, call)
       const removal = isKept
