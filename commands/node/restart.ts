@@ -82,6 +82,7 @@ With --all, restarts masters, partition servers and routers on all machines, one
 
   async #restartAll() {
     if (this.argvWords.length > 0) throw new CodedError('USAGE', sentence`give either servers or --all`)
+    if (this.flags.exec?.trim() === '') throw new CodedError('USAGE', sentence`--exec needs a command`)
     this.timeoutMs = clusterTimeoutMs
     const {session, words} = this
     const version = this.flags.upgrade ? await this.commands.packageVersion() : null

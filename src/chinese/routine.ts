@@ -23,8 +23,8 @@ export const routineChinese = {
   'give either servers or --all': '请指定服务器或 --all，二者取其一',
   'the check of the upgrade ends with {}': '升级检查的结果为 {0}',
   '{at}/{of} restarting {name}': '{at}/{of} 正在重启 {name}',
-  'waiting for {name} to start again; if it does not, its log says why':
-    '正在等待 {name} 重新启动；若未启动，原因见其日志',
+  'waiting for {name} to start again; if it does not, see its log and vearchctl doctor':
+    '正在等待 {name} 重新启动；若未启动，请查看其日志和 vearchctl doctor',
   'waiting for {name}, which still runs an earlier version; is the package installed on {host}?':
     '正在等待 {name}，它仍在运行较早版本；{host} 上是否已安装软件包？',
   'waiting until the cluster is healthy': '正在等待集群恢复健康',
@@ -35,6 +35,9 @@ export const routineChinese = {
   '{} runs without systemd or --detach, so nothing may start it again':
     '{0} 既不由 systemd 管理，也未使用 --detach，可能不会被再次启动',
   'the restart is unfinished, and no further process is stopped': '重启尚未完成，不会再停止其他进程',
+  'the restart is unfinished, and {} may still be running: let it end before you continue, or two processes may be down at once':
+    '重启尚未完成，{0} 可能仍在运行：请等它结束后再继续，否则可能有两个进程同时停止',
+  '--exec needs a command': '--exec 需要一条命令',
   'to continue, run the same command on any machine; to give up: vearchctl tasks cancel restart':
     '要继续，请在任意机器上运行同一命令；要放弃：vearchctl tasks cancel restart',
   'this command has stopped, but the masters continue the restart': '此命令已停止，但 master 会继续此次重启',

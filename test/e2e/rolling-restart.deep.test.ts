@@ -39,6 +39,13 @@ describe('a rolling restart', {timeout: 300_000}, () => {
     expect(await tasks()).toEqual([])
   })
 
+  test('says that the command of the operator may outlive a timeout', async () => {
+    expect((await runJson(restart('--yes', '--exec', ' '))).body.error?.message).toBe('--exec needs a command')
+    const {body} = await runJson(restart('--yes', '--force=quorum', '--timeout', '8s', '--exec', 'exec sleep 60'))
+    expect(body.error?.message).toContain('exec sleep 60 may still be running')
+    expect((await runCli(['tasks', 'cancel', 'restart', '--yes', '--conf', cluster.conf])).code).toBe(0)
+  })
+
   test('stops no process whose configuration has become invalid', async () => {
     const before = await cluster.pids()
     // The master was started with this file, so the commands use that of a server.

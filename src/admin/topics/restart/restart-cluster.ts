@@ -9,6 +9,7 @@ import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {runShell} from '../../../env/process/shell.js'
 import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
+import {healthOf} from '../../diagnosis/health/health.js'
 import {partitionsLostWithout} from '../../diagnosis/remedies/stop-objections.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -73,8 +74,11 @@ export async function prepareClusterRestart(
     begun?.steps ??
     all.flatMap(({name, instance, ...one}) => (version && one.version === version ? [] : {name, instance}))
   const open = dueSteps({steps, version}, all).map(({process}) => process)
-  const drafts = open.map((one) => ({step: `restart ${one.name}${pausesOf(one, all, snapshot)}`, subject: one.host}))
-  const objections = open.flatMap((one) => objectionsTo(one, snapshot, exec !== null))
+  // No process is stopped before the one that is down has returned, and each is checked again when it is its turn.
+  const isHalfway = begun !== undefined && healthOf(snapshot).word !== 'OK'
+  const pauses = (one: ClusterProcess) => (isHalfway ? '' : pausesOf(one, all, snapshot))
+  const drafts = open.map((one) => ({step: `restart ${one.name}${pauses(one)}`, subject: one.host}))
+  const objections = isHalfway ? [] : open.flatMap((one) => objectionsTo(one, snapshot, exec !== null))
   return {
     plan: proposal(action, drafts, {objections, needsApproval: open.length > 0}),
     apply: async (writer) => {
@@ -108,6 +112,8 @@ class ClusterRestart {
   #open: {readonly at: number; readonly paused: readonly PartitionId[]}[] | null = null
   #turnSinceMs: number
   #said = ''
+  /** The operator's command, unless it was seen to end. What its shell has started outlives a timeout, as on another machine. */
+  #running: string | null = null
 
   constructor(
     private readonly session: Session,
@@ -143,7 +149,9 @@ class ClusterRestart {
           sentence`to follow it, run the same command on any machine; to stop it: vearchctl tasks cancel restart`,
         ]
       : [
-          sentence`the restart is unfinished, and no further process is stopped`,
+          this.#running === null
+            ? sentence`the restart is unfinished, and no further process is stopped`
+            : sentence`the restart is unfinished, and ${this.#running} may still be running: let it end before you continue, or two processes may be down at once`,
           sentence`to continue, run the same command on any machine; to give up: vearchctl tasks cancel restart`,
         ]
     throw new CodedError(errorName, detail, {outcome: 'unknown', hint})
@@ -174,7 +182,9 @@ class ClusterRestart {
     const {host, roles, name} = move.process
     const words = {host, role: roles.length === 3 ? 'all' : roles.join('-'), name}
     const request = exec.replace(/\{(host|role|name)\}/g, (_, key: keyof typeof words) => shellWord(words[key]))
+    this.#running = request
     await this.writer.request({action, request}, () => runShell(request, this.session.signal))
+    this.#running = null
     return null
   }
 

@@ -4,7 +4,8 @@
  * - The record `P/vearchctl/restart` has the order and whose turn it is. A process that it names restarts itself
  *   (`node/restart-request.ts`), and is back when it has registered as another instance.
  * - Every move follows from that record and a snapshot, and is written by a compare-and-swap. So a master and any number of
- *   commands (`restart-cluster.ts`) can make them at once, or die, and two processes are never stopped together.
+ *   commands (`restart-cluster.ts`) can make them at once, or die, and two processes are never stopped together. The exception
+ *   is a shell command of the operator: a new command runs it again, and cannot tell whether it is still running.
  */
 
 import {type NodeId, nodeId} from '../../../entity/ids.js'
@@ -27,7 +28,7 @@ import {runningBackups} from '../tasks/list-tasks.js'
 import {type ClusterProcess, clusterProcesses, execExample, processOfStep} from './cluster-processes.js'
 
 const say = texts({
-  'restart.return': 'waiting for {name} to start again; if it does not, its log says why',
+  'restart.return': 'waiting for {name} to start again; if it does not, see its log and vearchctl doctor',
   'restart.earlier': 'waiting for {name}, which still runs an earlier version; is the package installed on {host}?',
   'restart.health': 'waiting until the cluster is healthy',
   'restart.backup': 'waiting for {task}, which the restart of a master would interrupt',
