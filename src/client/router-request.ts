@@ -86,8 +86,8 @@ export class RouterRequests {
         if (error.outcome === 'unknown') inDoubt = error
         if (error.detail.includes(killedByOperator)) throw error
         if (!isPassing || (waitMs !== null && env.clock.nowMs() + waitMs >= endsAtMs)) throw error
-        if (env.clock.nowMs() < endsAtMs)
-          await (waitMs === null ? backOff.wait(signal) : env.clock.sleep(waitMs, signal))
+        const leftMs = Math.ceil(endsAtMs - env.clock.nowMs())
+        if (leftMs > 0) await (waitMs === null ? backOff.wait(signal, leftMs) : env.clock.sleep(waitMs, signal))
         // The router may be cut off from the servers. An election is over sooner, and the next router may be worse.
         if (endsAtMs - env.clock.nowMs() < timeoutMs / 2) this.#moveOn(turn)
         if (env.clock.nowMs() >= endsAtMs) throw error

@@ -33,11 +33,11 @@ export class BackOff {
     }
   }
 
-  /** Returns the milliseconds waited; rejects when the signal is aborted. */
-  async wait(signal?: AbortSignal): Promise<number> {
+  /** Returns the milliseconds waited, at most `leftMs`; rejects when the signal is aborted. */
+  async wait(signal?: AbortSignal, leftMs = Number.POSITIVE_INFINITY): Promise<number> {
     const {firstMs, mostMs} = this.bounds
     const full = Math.min(mostMs, firstMs * 2 ** Math.min(this.#failures++, 20))
-    const ms = full - this.env.random.below(Math.max(1, Math.floor(full / 4)))
+    const ms = Math.min(leftMs, full - this.env.random.below(Math.max(1, Math.floor(full / 4))))
     await this.env.clock.sleep(ms, signal)
     return ms
   }
