@@ -1,9 +1,9 @@
 /** Masters and routers that serve HTTPS, and a certificate that is renewed while they run. */
-import {copyFile, readFile} from 'node:fs/promises'
+import {copyFile, readFile, writeFile} from 'node:fs/promises'
 import {request} from 'node:https'
-import {join} from 'node:path'
+import {dirname, join} from 'node:path'
 import type {TLSSocket} from 'node:tls'
-import {expect, it} from 'vitest'
+import {expect, it, onTestFinished} from 'vitest'
 import {Authority} from '../harness/certificates.js'
 import {basic} from '../harness/cluster.js'
 import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
@@ -45,6 +45,7 @@ http_mutual = true
     // The command, and the router that asks the master for it, use HTTPS too.
     expect(await runJson(['db', 'create', 'shop', '-y', '--conf', cluster.conf])).toMatchObject({code: 0})
     await untilHealthy(cluster.conf)
+    await expectMismatchesToBlameNoProcess(cluster.conf, tables, authority.ca_file)
     await copyFile(renewed.key_file, key_file)
     await copyFile(renewed.cert_file, cert_file)
     await until('the renewed certificate is used', async () => (await ask(own))[1] === 'renewed', 30_000)
@@ -54,3 +55,23 @@ http_mutual = true
     await authority.remove()
   }
 })
+
+/** Asks a healthy cluster with copies of its configuration file in which `[tls]` is wrong. */
+async function expectMismatchesToBlameNoProcess(conf: string, tables: string, ca_file: string): Promise<void> {
+  const other = await Authority.make()
+  onTestFinished(() => other.remove())
+  const [text, copy] = [await readFile(conf, 'utf8'), join(dirname(conf), 'copy.toml')]
+  for (const wrong of [
+    '',
+    tables.replace('http = true\nhttp_mutual = true', ''),
+    tables.replace(ca_file, other.ca_file),
+  ]) {
+    await writeFile(copy, text.replace(tables, wrong))
+    const {stdout} = await runCli(['doctor', '--conf', copy])
+    expect(stdout).toContain('its TLS settings and those of this command do not match')
+    expect(stdout).not.toMatch(/kill|another program|frozen/)
+    expect((await runCli(['health', '--conf', copy])).stdout).toContain('UNKNOWN')
+  }
+  const {error} = (await runJson(['db', 'create', 'other', '-y', '--conf', copy])).body
+  expect(error).toMatchObject({outcome: 'rejected', message: expect.stringContaining('certificate')})
+}

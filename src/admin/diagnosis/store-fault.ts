@@ -6,7 +6,7 @@ import {speaksNoTls} from '../../meta/etcd-tls.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {type Message, texts} from '../messages/message.js'
 import {isVearch} from '../session/product/product.js'
-import {isThere} from '../snapshot/answer.js'
+import {isThere, isTlsMismatch} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import {registeredMaster} from '../snapshot/states/registered-master.js'
 import {endAndStartAgain, type Started, startAgain, usualStart} from './remedies/start-commands.js'
@@ -109,9 +109,12 @@ export function observedStoreFault(snapshot: ClusterSnapshot): StoreFault | null
   if (store.answered || store.noAnswer.reason === 'notAsked') return null
   const isExternal = hasExternalStore({config})
   const hostOf = (endpoint: string) => (isExternal ? null : registeredMaster(endpoint, 'etcd_client_port', metadata))
-  // Calls with an expired certificate may end as a timeout, so an open port does not show that etcd is frozen.
-  const mayBeExpired = isThere(store.noAnswer) && certificates.some(({expiresAtMs}) => expiresAtMs <= takenAtMs)
-  const ports = mayBeExpired ? {} : (store.noAnswer.ports ?? {})
+  // Calls with an expired certificate or without TLS may end as a timeout, so an open port does not show that etcd is frozen.
+  const isMismatch = [...snapshot.masters, ...snapshot.nodes.values()].some(
+    (one) => !one.answered && isTlsMismatch(one.noAnswer),
+  )
+  const mayBeTls = isMismatch || certificates.some(({expiresAtMs}) => expiresAtMs <= takenAtMs)
+  const ports = mayBeTls && isThere(store.noAnswer) ? {} : (store.noAnswer.ports ?? {})
   const loaded = config.answered ? config.value : null
   return handshakeFault(store.noAnswer.detail) ?? storeFault(ports, hostOf, loaded, isVearch(metadata))
 }

@@ -87,6 +87,17 @@ export function isNotResponding({reason, detail}: NoAnswer): boolean {
 /** Node's text for this TLS failure. The process is running, so commands must not advise a restart; VC152 reports the certificate. */
 export const expiredCertificate = 'certificate has expired'
 
+const tlsMismatch = 'its TLS settings and those of this command do not match'
+
+/** For a process that takes part in a TLS handshake, but not in this command's. Either side may be wrong, so its state is unknown. */
+export function withTlsMismatch({detail}: NoAnswer, source: Source): Answer<never> {
+  return unanswered('late', detail.includes('certificate') ? `${tlsMismatch}: ${detail}` : tlsMismatch, source)
+}
+
+export function isTlsMismatch({detail}: NoAnswer): boolean {
+  return detail.startsWith(tlsMismatch)
+}
+
 /** The URL at which a master was asked. */
 export function masterUrlOf({source}: Answer<unknown>): string {
   return source.from === 'master' ? source.master : ''

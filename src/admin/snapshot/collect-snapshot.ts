@@ -117,6 +117,10 @@ async function observe(
     ...{metadata, store, masters, nodes, disks, isAsked, clock: env.clock},
     router: isLive && namesMasters(session) ? await routerAsker(session) : null,
     portState: (address: string) => portState(addressIn(address), portTimeoutMs),
+    speaksTls: async (address: string) => {
+      const {presentedExpiry} = await import('../../env/net/certificate.js')
+      return (await presentedExpiry(addressIn(address), {}, AbortSignal.timeout(portTimeoutMs))) !== null
+    },
     ...(isPatient ? {patienceMs: () => retryTimeoutMs(session)} : {}),
     storeEndpoints: isLive ? await connections.etcdEndpoints() : [],
     // Versions before 3.6 report the quota only among their metrics.

@@ -33,6 +33,7 @@ import {
   otherSignkey,
   type Source,
   unanswered,
+  withTlsMismatch,
 } from './answer.js'
 import {type AskOptions, each, within} from './asking.js'
 import {type ClusterSnapshot, clusterSnapshot, hasNodeReports, knownRouters} from './cluster-snapshot.js'
@@ -60,6 +61,8 @@ export interface SnapshotSources {
   readonly router?: RouterAsker | null
   /** Probes whether a process listens at a `host:port` or URL from which no answer came; absent if that cannot be tried. */
   readonly portState?: (address: string) => Promise<PortState>
+  /** Probes whether the listener at an address completes a TLS handshake, whatever its certificate. */
+  readonly speaksTls?: (address: string) => Promise<boolean>
   /**
    * The timeout of the retry at a process that accepts connections and has not answered in time; 0 for none. A busy machine
    * must not make a healthy process look frozen.
@@ -177,10 +180,20 @@ async function askProcess<T>(
     return {...given, noAnswer: {...given.noAnswer, reason: 'unreachable', isTaken: true}}
   }
   const first = await askOnce(asking)
-  const retryMs = first.answered || !isThere(first.noAnswer) ? 0 : (asking.patienceMs?.() ?? 0)
+  if (first.answered) return first
+  // With TLS, a healthy process hangs up on a request that does not fit, and its RPC port waits in silence for a handshake.
+  const {noAnswer, source} = first
+  const isRefused = noAnswer.isTaken || (isThere(noAnswer) && noAnswer.detail.includes('certificate'))
+  if (isRefused && (await asking.speaksTls?.(address))) return withTlsMismatch(noAnswer, source)
+  const retryMs = isThere(noAnswer) ? (asking.patienceMs?.() ?? 0) : 0
   if (retryMs <= 0) return first
-  const second = await askOnce({...asking, nodeTimeoutMs: retryMs})
+  const isPlain = source.from === 'node' && asking.certificates === undefined
+  const [second, lacksTls] = await Promise.all([
+    askOnce({...asking, nodeTimeoutMs: retryMs}),
+    isPlain && asking.speaksTls?.(address),
+  ])
   if (second.answered || !isThere(second.noAnswer)) return second
+  if (lacksTls) return withTlsMismatch(noAnswer, source)
   return {...second, noAnswer: {...second.noAnswer, wasAskedAgain: true}}
 }
 

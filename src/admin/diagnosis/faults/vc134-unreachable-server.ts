@@ -1,5 +1,5 @@
 import {type Message, texts} from '../../messages/message.js'
-import {isThere, type NoAnswer} from '../../snapshot/answer.js'
+import {isThere, isTlsMismatch, type NoAnswer} from '../../snapshot/answer.js'
 import {absenceOf, lastKnown} from '../../snapshot/states/node-state.js'
 import {doctorCheck, evidence, ofNode, recordEvidence} from '../finding.js'
 import {nextForSilent} from '../remedies/server-commands.js'
@@ -54,6 +54,7 @@ export const vc134 = doctorCheck({
 function messageOf(noAnswer: NoAnswer, address: string | null): Message {
   const {reason, detail, isTaken = false} = noAnswer
   if (isTaken) return say('VC134.taken', {address})
-  if (reason !== 'late') return say('VC134', {address, detail: detail.replace(`${address}: `, '')})
+  if (reason !== 'late' || isTlsMismatch(noAnswer))
+    return say('VC134', {address, detail: detail.replace(`${address}: `, '')})
   return isThere(noAnswer) ? say('VC134.stuck', {address}) : say('VC134.late', {address})
 }

@@ -1,5 +1,5 @@
 import {texts} from '../../messages/message.js'
-import {expiredCertificate, isThere, type NoAnswer} from '../../snapshot/answer.js'
+import {expiredCertificate, isThere, isTlsMismatch, type NoAnswer} from '../../snapshot/answer.js'
 import {type ClusterSnapshot, machineOfRouter} from '../../snapshot/cluster-snapshot.js'
 import {isQuotaReached, lacksRouters, routerFaults} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, type Found, keyEvidence, ofCluster, ofRouter, outage} from '../finding.js'
@@ -48,7 +48,7 @@ export const vc138 = doctorCheck({
         health: isCritical
           ? outage(none, say('health.router', {router: address, detail}))
           : degradation(say('health.router', {router: address, detail})),
-        message: faultMessage(noAnswer),
+        message: faultMessage(noAnswer, address),
         evidence: [evidence(source, {noAnswer: detail})],
         next: nextForSilentProcess(noAnswer, address, metadata.startedRouters.get(address)?.value ?? {}, {
           usual: startRouter,
@@ -78,9 +78,10 @@ function* withoutLease(snapshot: ClusterSnapshot): Iterable<Found> {
   }
 }
 
-function faultMessage(noAnswer: NoAnswer) {
+function faultMessage(noAnswer: NoAnswer, router: string) {
   const {detail, isTaken = false} = noAnswer
   if (detail.includes(expiredCertificate)) return say('VC138.expired')
+  if (isTlsMismatch(noAnswer)) return say('health.router', {router, detail})
   if (isTaken) return say('VC138.taken', {detail})
   return isThere(noAnswer) ? say('VC138.stuck') : say('VC138', {detail})
 }

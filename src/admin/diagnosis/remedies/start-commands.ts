@@ -6,7 +6,7 @@ import type {StartedServer} from '../../../entity/server.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {addressIn} from '../../../env/net/port-state.js'
 import {isVearch} from '../../session/product/product.js'
-import {expiredCertificate, isThere, type NoAnswer} from '../../snapshot/answer.js'
+import {expiredCertificate, isThere, isTlsMismatch, type NoAnswer} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 
 export type Started = Partial<Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'>>
@@ -77,6 +77,7 @@ export function nextForSilentProcess(
   place: ProcessPlace,
 ): string {
   if (noAnswer.detail.includes(expiredCertificate)) return 'vearchctl doctor explain VC152'
+  if (isTlsMismatch(noAnswer)) return 'vearchctl config show'
   if (noAnswer.isTaken === true) return portHolder(addressIn(address).port, place.machine)
   const isFrozen = isThere(noAnswer) && noAnswer.wasAskedAgain === true
   return (isFrozen ? endAndStartAgain : startAgain)(started, place)
