@@ -255,6 +255,22 @@ test('another analyser is followed, and a field that has become dynamic', async 
   await source.ask('DELETE', path)
 })
 
+test('a second run says what it does not follow', async () => {
+  const differences = async (more: object) => {
+    await source.ask('POST', '/dbs/logs/spaces', {name: 'stays', replica_num: 1, fields: [vectorOf('FLAT')], ...more})
+    const {body} = await migrate('logs', '--dry-run')
+    expect((await migrate('logs')).code).toBe(0)
+    await source.ask('DELETE', '/dbs/logs/spaces/stays')
+    return body.data?.map(({step}) => step).filter((step) => String(step).startsWith('differs: logs/stays'))
+  }
+  expect(await differences({partition_num: 1})).toEqual([])
+  expect(await differences({partition_num: 1})).toEqual([])
+  expect(await differences({partition_num: 2, desc: 'new'})).toEqual([
+    'differs: logs/stays: its partition_num stays as it is in the target',
+    'differs: logs/stays: its desc stays as it is in the target',
+  ])
+})
+
 const vectorOf = (type: string, more = {}) => ({
   name: 'v',
   type: 'vector',

@@ -154,8 +154,13 @@ function planSpace(
   const settings = settingsOf(record, source)
   const had = isKept ? settingsOf(present.record, target) : settingsOf(record, {...source, others: []})
   const setting = isDeepStrictEqual(settings, had) ? [] : [setSpaceConfig(name, settings)]
-  if (isKept)
-    return void changes.push(...newIndexes(definition, present), ...newRanges(definition, present, target), ...setting)
+  if (isKept) {
+    changes.push(...newIndexes(definition, present), ...newRanges(definition, present, target), ...setting)
+    const staying = (['partition_num', 'desc'] as const).filter(
+      (key) => (record[key] ?? '') !== (present.record[key] ?? ''),
+    )
+    return void plan.differences.push(...staying.map((key) => `${text}: its ${key} stays as it is in the target`))
+  }
   if (present !== undefined) {
     const deletion = deleteSpace(present, target.keys)
     changes.push({...deletion, step: `${deletion.step}, because it is not defined as in the source`})
