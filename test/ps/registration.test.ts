@@ -53,8 +53,13 @@ const registered: Answer = {
 }
 const refused = (msg: string, status = 422): Answer => ({status, body: {code: 6, msg}})
 
+/** How many rounds of the last registration have failed. */
+let retries = 0
+
 function registerAt(ports: readonly number[], signal = new AbortController().signal) {
-  return register(client(ports), {cluster: 'vearch', nodeId: nodeId(7)}, testEnv, signal)
+  retries = 0
+  const log = {...testEnv.log, warn: () => void retries++}
+  return register(client(ports), {cluster: 'vearch', nodeId: nodeId(7)}, {...testEnv, log}, signal)
 }
 
 describe('a partition server registers', () => {
@@ -88,9 +93,9 @@ describe('a partition server registers', () => {
   it.each(broken)('at the second master when the first %s', async (_, answer) => {
     const first = answer.status === 0 ? await deadPort() : (await master(answer)).port
     const second = await master(registered)
-    const {master: chosen, rounds} = await registerAt([first, second.port])
+    const {master: chosen} = await registerAt([first, second.port])
     expect(chosen).toBe(`127.0.0.1:${second.port}`)
-    expect(rounds).toBe(1)
+    expect(retries).toBe(0)
   })
 
   it('at the second master while the first is silent', async () => {
@@ -98,15 +103,15 @@ describe('a partition server registers', () => {
     servers.push(silent)
     await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', resolve))
     const second = await master(registered)
-    const {master: chosen, rounds} = await registerAt([(silent.address() as AddressInfo).port, second.port])
+    const {master: chosen} = await registerAt([(silent.address() as AddressInfo).port, second.port])
     expect(chosen).toBe(`127.0.0.1:${second.port}`)
-    expect(rounds).toBe(1)
+    expect(retries).toBe(0)
   })
 
   it('in a later round, if no master was ready in the first ones', async () => {
     const {port, requests} = await master({status: 500, body: {}}, {status: 500, body: {}}, registered)
-    const {rounds} = await registerAt([await deadPort(), port])
-    expect(rounds).toBe(3)
+    await registerAt([await deadPort(), port])
+    expect(retries).toBe(2)
     expect(requests).toHaveLength(3)
   })
 })

@@ -30,18 +30,16 @@ export async function register(
   registrant: Registrant,
   env: Env,
   signal: AbortSignal,
-): Promise<{readonly registration: Registration; readonly master: string; readonly rounds: number}> {
+): Promise<{readonly registration: Registration; readonly master: string}> {
   const {cluster, nodeId} = registrant
   const path = `/register?clusterName=${encodeURIComponent(cluster)}&nodeID=${nodeId}`
-  const round = async (rounds: number) => {
-    const {data, master} = await ask(masters, {path, ...registrant}, signal)
-    return {registration: complete(data), master, rounds}
-  }
+  const round = () => ask(masters, {path, ...registrant}, signal)
   const failed = (thrown: unknown, rounds: number) => {
     if (!(thrown instanceof CodedError) || !thrown.retryable) throw thrown
     env.log.warn('ps.register.retry', {round: rounds, error: thrown.message})
   }
-  return new BackOff(env, pause).repeat(round, failed, signal)
+  const {data, master} = await new BackOff(env, pause).repeat(round, failed, signal)
+  return {registration: complete(data), master}
 }
 
 /**
