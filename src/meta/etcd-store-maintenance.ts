@@ -14,8 +14,6 @@ import {asksForLogin} from './etcd-refusal.js'
 import {EtcdCalls, type EtcdEnv, type EtcdStoreOptions, type Send} from './etcd-store-calls.js'
 import type {CallOptions, EtcdEndpointStatus, EtcdMemberReport} from './store.js'
 
-export type {EtcdEndpointStatus} from './store.js'
-
 export interface EtcdMember {
   /** A 64-bit number in decimal, as in the key of a master's record. */
   readonly id: string

@@ -57,7 +57,7 @@ export class IndexService {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const partitions = chosenPartitions(space, request)
     const outcomes = await Promise.all(
-      partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, {}, context)),
+      partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, context)),
     )
     return counted(outcomes.flat())
   }

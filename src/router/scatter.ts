@@ -168,18 +168,17 @@ export class Scatter {
   }
 
   /** Calls every replica at once, and returns one outcome for each. */
-  async everyReplica<M extends PsMethod>(
+  async everyReplica<M extends 'forceMerge' | 'rebuildIndex'>(
     space: Space,
     partition: PartitionId,
     method: M,
-    body: CallBody<M>,
     context: RequestContext,
   ): Promise<readonly ItemOutcome<PsResponse<M>>[]> {
     const replicas = this.#partition(space, partition).replicas ?? []
     const ask = async (node: NodeId) => {
       const server = this.parts.view.servers.get(node)
       if (server === undefined) throw noServer(partition)
-      const request = () => ({partitionId: partition, ...body}) as PsRequest<M>
+      const request = () => ({partitionId: partition}) as PsRequest<M>
       return this.#ask(server, space, partition, method, request, context)
     }
     return Promise.all(replicas.map((node) => outcomeOf(partition, ask(node))))

@@ -1,6 +1,6 @@
 import {type CodedError, toCodedError} from '../../../errors/coded-error.js'
-import type {EtcdAlarm, EtcdEndpointStatus, EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
-import type {CallOptions} from '../../../meta/store.js'
+import type {EtcdAlarm, EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
+import type {CallOptions, EtcdEndpointStatus} from '../../../meta/store.js'
 import type {Listing} from '../../session/listing.js'
 
 /** One endpoint of the metadata store. */
