@@ -3,7 +3,7 @@ import {shellScripts, shells} from '../src/cli/completion/shell-scripts.js'
 import {write} from '../src/cli/output/output.js'
 import {string} from '../src/cli/parameters/args.js'
 import {resultOf} from '../src/cli/repl/rows-view.js'
-import {CodedError} from '../src/errors/coded-error.js'
+import {misuse} from '../src/errors/coded-error.js'
 
 export default class Completion extends BaseCommand<typeof Completion> {
   static override summary = 'Print the completion script for your shell.'
@@ -19,7 +19,7 @@ pwsh: in $PROFILE, vearchctl completion pwsh | Out-String | Invoke-Expression`
 
   async run() {
     const shell = shells.find((name) => name === this.args.shell)
-    if (shell === undefined) throw new CodedError('USAGE', `${this.args.shell} is not a supported shell`)
+    if (shell === undefined) throw misuse(`${this.args.shell} is not a supported shell`)
     const script = shellScripts[shell]
     const result = resultOf([{shell, script}])
     if (this.globals.json) return result

@@ -5,7 +5,7 @@ import {parseDurationMs} from '../src/cli/flags/value-flags.js'
 import {custom} from '../src/cli/parameters/flags.js'
 import {clusterEventView} from '../src/cli/views/event-view.js'
 import {sentence} from '../src/entity/sentence.js'
-import {CodedError} from '../src/errors/coded-error.js'
+import {misuse} from '../src/errors/coded-error.js'
 
 export default class Events extends BaseCommand<typeof Events> {
   static override summary = 'Follow cluster events: leaders, raft roles, replicas, leases, plans, metadata.'
@@ -37,9 +37,10 @@ After a lost connection no event is missing. If etcd has already compacted that 
         if (Number.isSafeInteger(revision) && revision >= 2) return revision
         const agoMs = Number.isNaN(revision) ? parseDurationMs(written) : null
         if (agoMs !== null) return {agoMs}
-        throw new CodedError('USAGE', sentence`--since ${written} is neither a revision nor a period`, {
-          hint: sentence`examples: 88000, 5m, all`,
-        })
+        throw misuse(
+          sentence`--since ${written} is neither a revision nor a period`,
+          sentence`examples: 88000, 5m, all`,
+        )
       },
     })(),
   }

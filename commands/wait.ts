@@ -14,7 +14,7 @@ import {lockView} from '../src/cli/views/meta-view.js'
 import {nodeView} from '../src/cli/views/node-view.js'
 import {partitionView} from '../src/cli/views/partition-view.js'
 import {sentence} from '../src/entity/sentence.js'
-import {CodedError} from '../src/errors/coded-error.js'
+import {misuse} from '../src/errors/coded-error.js'
 import type {MetaReading} from '../src/meta/reading.js'
 
 const things: Readonly<Record<string, (meta: MetaReading) => Promise<Result<unknown>>>> = {
@@ -80,9 +80,7 @@ export default class Wait extends BaseCommand<typeof Wait> {
     const list = things[kind] ?? (() => Promise.reject(new Error('an option that is not offered')))
     const known = states[kind]
     if (state !== undefined && known?.includes(state) === false) {
-      throw new CodedError('USAGE', sentence`${kind} never have the state ${state}`, {
-        hint: sentence`the states are ${known.join(', ')}`,
-      })
+      throw misuse(sentence`${kind} never have the state ${state}`, sentence`the states are ${known.join(', ')}`)
     }
     const read = async () => list(await this.session.readingAt(null))
     return this.session.onItsOwnTime(() =>

@@ -14,7 +14,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {notFound} from '../../src/errors/coded-error.js'
 
 export default class BackupCreate extends BaseCommand<typeof BackupCreate> {
   static override summary = 'Back up the documents of a space, or of all spaces of a db.'
@@ -61,7 +61,7 @@ A directory must be shared by all masters and partition servers, at the same pat
     // Throws if the db does not exist.
     named((await listDbs(meta)).rows, ({name}) => name === db, {what: `db ${this.args.name}`, meta})
     const {rows} = await listSpaces(meta, db)
-    if (rows.length === 0) throw new CodedError('NOT_FOUND', sentence`db ${db} has no spaces`)
+    if (rows.length === 0) throw notFound(sentence`db ${db} has no spaces`)
     return rows.map(({db, name}) => ({db, space: name}))
   }
 }

@@ -17,7 +17,7 @@ import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
 import {isoTime} from '../../src/entity/date.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {isBeingCreated} from '../../src/entity/space.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {type CodedError, misuse} from '../../src/errors/coded-error.js'
 
 export default class BackupRestore extends BaseCommand<typeof BackupRestore> {
   static override summary = 'Restore a space, or all spaces of a db, from a backup of its documents.'
@@ -106,7 +106,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const meta = await this.session.reading()
     const {name} = this.args
     const {as: db = name, 'of-cluster': cluster = meta.keys.cluster, 'backup-version': version = null} = this.flags
-    if (db.includes('/')) throw new CodedError('USAGE', sentence`--as ${db} names a space, but a whole db is restored`)
+    if (db.includes('/')) throw misuse(sentence`--as ${db} names a space, but a whole db is restored`)
     const ofDb = {cluster, db: name, space: null, version}
     const chosen = await backedUpSpaces(store, ofDb)
     const all = version === null ? chosen : await backedUpSpaces(store, {...ofDb, version: null})

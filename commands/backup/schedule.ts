@@ -9,7 +9,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupScheduleView} from '../../src/cli/views/document-backup-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 const {credentials: _, ...placeFlags} = storageFlags
 const withStorage = {dependsOn: ['to']}
@@ -47,7 +47,7 @@ No keys are stored: for S3, each master and partition server uses its own creden
     if (to === undefined && !remove) {
       return shown(await listSchedules(await this.session.reading(), {db, space}), backupScheduleView)
     }
-    if (db === null) throw new CodedError('USAGE', sentence`name the db or the space of the schedule`)
+    if (db === null) throw misuse(sentence`name the db or the space of the schedule`)
     const keyless = {...this.environment, AWS_ACCESS_KEY_ID: '', AWS_SECRET_ACCESS_KEY: '', AWS_SESSION_TOKEN: ''}
     const storage = to === undefined ? null : await namedStorage(to, this.flags, this.env, keyless)
     const seconds = (ms: number | undefined) => ms && Math.ceil(ms / 1_000)

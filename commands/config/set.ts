@@ -4,7 +4,7 @@ import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {configChangeView} from '../../src/cli/views/config-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError, refused} from '../../src/errors/coded-error.js'
+import {misuse, refused} from '../../src/errors/coded-error.js'
 
 export default class ConfigSet extends BaseCommand<typeof ConfigSet> {
   static override summary = 'Change one value in a configuration file, keeping the rest of the file.'
@@ -21,8 +21,7 @@ export default class ConfigSet extends BaseCommand<typeof ConfigSet> {
 
   async run() {
     const {conf: file, 'dry-run': isDryRun, 'read-only': isReadOnly} = this.globals
-    if (file === undefined)
-      throw new CodedError('USAGE', sentence`--conf is missing`, {hint: sentence`example: --conf config.toml`})
+    if (file === undefined) throw misuse(sentence`--conf is missing`, sentence`example: --conf config.toml`)
     if (isReadOnly && !isDryRun) throw refused(sentence`changes are not allowed: read-only by --read-only`)
     const {key, value} = this.args
     return shown(await setConfigValue(this.env, {file, key, value, isDryRun}), configChangeView)

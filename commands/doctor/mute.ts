@@ -5,7 +5,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {custom, string as text} from '../../src/cli/parameters/flags.js'
 import {muteView} from '../../src/cli/views/finding-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class DoctorMute extends BaseCommand<typeof DoctorMute> {
   static override summary = 'Hide a finding for a limited time.'
@@ -28,9 +28,7 @@ export default class DoctorMute extends BaseCommand<typeof DoctorMute> {
       parse: async (written) => {
         const ms = parseDurationMs(written)
         if (ms !== null) return ms
-        throw new CodedError('USAGE', sentence`--ttl ${written} is not a duration`, {
-          hint: sentence`examples: 30m, 4h, 72h`,
-        })
+        throw misuse(sentence`--ttl ${written} is not a duration`, sentence`examples: 30m, 4h, 72h`)
       },
     })(),
   }

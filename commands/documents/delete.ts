@@ -11,7 +11,7 @@ import {deletedView} from '../../src/cli/views/documents-view.js'
 import {isObject} from '../../src/entity/json.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDelete> {
   protected override readonly timeoutMs = 600_000
@@ -31,9 +31,10 @@ export default class DocumentsDelete extends DocumentsCommand<typeof DocumentsDe
     const {space} = this.args
     const ids = [...new Set(this.argvWords.slice(1))]
     if ((ids.length === 0) === (this.flags.filter === undefined)) {
-      throw new CodedError('USAGE', sentence`give either ids or --filter`, {
-        hint: sentence`to delete the space with all documents: vearchctl space delete ${shellWord(space)}`,
-      })
+      throw misuse(
+        sentence`give either ids or --filter`,
+        sentence`to delete the space with all documents: vearchctl space delete ${shellWord(space)}`,
+      )
     }
     const {calls, schema, gaps} = await this.open(space)
     const spaceId = async () => {

@@ -7,7 +7,7 @@ import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {exportView} from '../../src/cli/views/documents-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 import {type FileFormat, fileFormats} from '../../src/formats/row-source.js'
 
 export default class DocumentsExport extends DocumentsCommand<typeof DocumentsExport> {
@@ -37,9 +37,10 @@ export default class DocumentsExport extends DocumentsCommand<typeof DocumentsEx
     const {space} = this.args
     const {to: path, format = null, vectors: vectorsPath = null, fields = null, resume} = this.flags
     if (path === undefined) {
-      throw new CodedError('USAGE', sentence`--to is missing: the file to write`, {
-        hint: sentence`example: vearchctl documents export ${shellWord(space)} --to ${space.replace(/^.*\//, '')}.jsonl`,
-      })
+      throw misuse(
+        sentence`--to is missing: the file to write`,
+        sentence`example: vearchctl documents export ${shellWord(space)} --to ${space.replace(/^.*\//, '')}.jsonl`,
+      )
     }
     const opened = await this.open(space)
     const {schema} = opened

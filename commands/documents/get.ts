@@ -3,7 +3,7 @@ import {DocumentsCommand, fieldFlags, spaceArg} from '../../src/cli/command/docu
 import {string} from '../../src/cli/parameters/args.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {notFound} from '../../src/errors/coded-error.js'
 
 export default class DocumentsGet extends DocumentsCommand<typeof DocumentsGet> {
   static override strict = false
@@ -32,8 +32,9 @@ export default class DocumentsGet extends DocumentsCommand<typeof DocumentsGet> 
         found,
         missing.map((id) => sentence`document ${id} does not exist`),
       )
-    throw new CodedError('NOT_FOUND', sentence`document ${missing.join(', ')} does not exist in ${this.args.space}`, {
-      hint: sentence`to see some: vearchctl documents sample ${shellWord(this.args.space)}`,
-    })
+    throw notFound(
+      sentence`document ${missing.join(', ')} does not exist in ${this.args.space}`,
+      sentence`to see some: vearchctl documents sample ${shellWord(this.args.space)}`,
+    )
   }
 }

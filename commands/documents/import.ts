@@ -43,7 +43,7 @@ import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {documentView, importView, textImportView} from '../../src/cli/views/documents-view.js'
 import {joined, sentence, type Text} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {CodedError, misuse} from '../../src/errors/coded-error.js'
 import {fileFormats} from '../../src/formats/row-source.js'
 
 const textFormats = ['markdown', 'text']
@@ -200,12 +200,12 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const {calls, options, into} = job
     const space = `${into.db}/${into.space}`
     const wrong = tableFlags.find((name) => this.typedFlags.has(name))
-    if (wrong !== undefined)
-      throw new CodedError('USAGE', sentence`--${wrong} is for tables, not for Markdown or plain text`)
+    if (wrong !== undefined) throw misuse(sentence`--${wrong} is for tables, not for Markdown or plain text`)
     if (job.schema !== null && !holdsChunks(job.schema)) {
-      throw new CodedError('USAGE', sentence`${space} lacks the fields of chunks: source, heading, line and text`, {
-        hint: sentence`import into a new space, with --create`,
-      })
+      throw misuse(
+        sentence`${space} lacks the fields of chunks: source, heading, line and text`,
+        sentence`import into a new space, with --create`,
+      )
     }
     const reading = {encoding: options.reading.encoding, format: this.flags.format ?? null}
     const files = await this.session.withoutDefaultTimeout(() => readTextFiles(this.env.disk, paths, reading))
@@ -259,9 +259,10 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     for (const path of files) if (await isTextPath(this.env.disk, path, isTable)) texts.push(path)
     const [[text], table] = [texts, files.find((path) => !texts.includes(path))]
     if (text === undefined || table === undefined) return text !== undefined
-    throw new CodedError('USAGE', sentence`${text} is read as text, and ${table} as a table`, {
-      hint: sentence`import them one after the other, or read all as text with --format text`,
-    })
+    throw misuse(
+      sentence`${text} is read as text, and ${table} as a table`,
+      sentence`import them one after the other, or read all as text with --format text`,
+    )
   }
 
   /** Creates the space, or adds the field that `--embed` needs. A dry run returns that plan instead. */
@@ -322,16 +323,18 @@ A row that cannot be written does not stop the others: it is reported, and kept 
 
   #into(files: readonly string[]): SpaceName {
     if (this.flags.into !== undefined) return spaceNamed(this.flags.into)
-    throw new CodedError('USAGE', sentence`--into is missing: the space that gets the documents`, {
-      hint: sentence`example: vearchctl documents import ${files.map(shellWord).join(' ')} --into shop/products --create`,
-    })
+    throw misuse(
+      sentence`--into is missing: the space that gets the documents`,
+      sentence`example: vearchctl documents import ${files.map(shellWord).join(' ')} --into shop/products --create`,
+    )
   }
 
   #checkInput(): void {
     if (process.stdin.isTTY !== true) return
-    throw new CodedError('USAGE', sentence`nothing is piped into the command`, {
-      hint: sentence`example: zcat FILE.gz | vearchctl documents import - --into DB/SPACE`,
-    })
+    throw misuse(
+      sentence`nothing is piped into the command`,
+      sentence`example: zcat FILE.gz | vearchctl documents import - --into DB/SPACE`,
+    )
   }
 
   #options(): Omit<ImportOptions, 'rowsMax'> {
@@ -381,13 +384,10 @@ function columnsByField(pairs: readonly string[]): ReadonlyMap<string, string> {
   for (const pair of new Set(pairs)) {
     const [, field, column] = /^([^=]+)=(.+)$/s.exec(pair) ?? []
     if (field === undefined || column === undefined)
-      throw new CodedError('USAGE', sentence`--map ${pair} has no column`, {hint: sentence`write --map FIELD=COLUMN`})
+      throw misuse(sentence`--map ${pair} has no column`, sentence`write --map FIELD=COLUMN`)
     const earlier = [...map].find(([name, source]) => name === field || source === column)?.join('=')
     if (earlier !== undefined)
-      throw new CodedError(
-        'USAGE',
-        sentence`--map has both ${earlier} and ${pair}, but a field has one column and a column one field`,
-      )
+      throw misuse(sentence`--map has both ${earlier} and ${pair}, but a field has one column and a column one field`)
     map.set(field, column)
   }
   return map

@@ -20,7 +20,7 @@ import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {explainedSearchView} from '../../src/cli/views/documents-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellWord} from '../../src/entity/shell-word.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {CodedError, misuse, notFound} from '../../src/errors/coded-error.js'
 
 const limitDefault = 10
 const vectorFlags = ['vector', 'like', 'vector-file'] as const
@@ -114,9 +114,7 @@ _SCORE is the squared distance for the metric L2 and the number of differing bit
     const isTwice = vectors + (by === undefined ? 0 : 1) > 1 || (typed.length > 0 && text !== undefined)
     if (!isMissing && !isTwice) return words
     const what = sentence`say what to look for: words, one of --like, --vector and --vector-file, or both; --by is for words alone`
-    throw new CodedError('USAGE', what, {
-      hint: sentence`example: vearchctl documents search ${shellWord(this.args.space)} 'some words'`,
-    })
+    throw misuse(what, sentence`example: vearchctl documents search ${shellWord(this.args.space)} 'some words'`)
   }
 
   async #query(calls: MasterCalls, schema: DocumentSchema) {
@@ -136,7 +134,7 @@ _SCORE is the squared distance for the metric L2 and the number of differing bit
   #servePage(schema: DocumentSchema): Promise<Result<unknown>> {
     const wrong = [...this.typedFlags].find((name) => name in DocumentsSearch.flags && !pageFlags.includes(name))
     if (wrong !== undefined || this.argvWords.length > 1) {
-      throw new CodedError('USAGE', sentence`with --page, the search is typed on the page`)
+      throw misuse(sentence`with --page, the search is typed on the page`)
     }
     const {session, interrupt} = this
     return session.onItsOwnTime(async () => {
@@ -164,9 +162,10 @@ _SCORE is the squared distance for the metric L2 and the number of differing bit
       hasVectors: true,
     })
     if (document === undefined) {
-      throw new CodedError('NOT_FOUND', sentence`document ${like} does not exist in ${this.args.space}`, {
-        hint: sentence`to see some: vearchctl documents sample ${shellWord(this.args.space)}`,
-      })
+      throw notFound(
+        sentence`document ${like} does not exist in ${this.args.space}`,
+        sentence`to see some: vearchctl documents sample ${shellWord(this.args.space)}`,
+      )
     }
     return checkedVector(((document[field.name] ?? []) as readonly unknown[]).map(Number), field)
   }

@@ -9,7 +9,7 @@ import {writtenView} from '../../src/cli/views/documents-view.js'
 import {isObject, parseJson} from '../../src/entity/json.js'
 import {jsonFault} from '../../src/entity/json-fault.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {CodedError, misuse} from '../../src/errors/coded-error.js'
 
 export default class DocumentsUpsert extends DocumentsCommand<typeof DocumentsUpsert> {
   static override summary = 'Write documents that are given as JSON.'
@@ -56,5 +56,5 @@ function documentsIn(text: string): readonly unknown[] {
   }
   const documents: readonly unknown[] = Array.isArray(value) ? value : [value]
   if (documents.length > 0 && documents.every(isObject)) return documents
-  throw new CodedError('USAGE', sentence`a document is an object in JSON`, {hint: example})
+  throw misuse(sentence`a document is an object in JSON`, example)
 }

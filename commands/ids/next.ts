@@ -6,7 +6,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer} from '../../src/cli/parameters/flags.js'
 import {allocatedView, sequenceView} from '../../src/cli/views/sequence-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 import {sequences} from '../../src/meta/keys.js'
 
 export default class IdsNext extends BaseCommand<typeof IdsNext> {
@@ -30,9 +30,7 @@ export default class IdsNext extends BaseCommand<typeof IdsNext> {
       return shown(await peekSequences(await this.session.existing(), names), sequenceView)
     }
     if (asked === undefined) {
-      throw new CodedError('USAGE', '--allocate needs the name of a sequence', {
-        hint: sentence`one of ${sequences.join(', ')}`,
-      })
+      throw misuse('--allocate needs the name of a sequence', sentence`one of ${sequences.join(', ')}`)
     }
     const {keys} = await this.session.reading()
     const plan = allocationPlan(keys, asked, count)

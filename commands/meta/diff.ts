@@ -7,7 +7,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {string as text} from '../../src/cli/parameters/flags.js'
 import {differenceView, planFileView} from '../../src/cli/views/difference-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class MetaDiff extends BaseCommand<typeof MetaDiff> {
   static override summary = 'Compare the metadata of two points in time, files or clusters.'
@@ -36,7 +36,7 @@ Exit code 12 if there are differences, 0 if not.`
   async run() {
     const {filter, limit} = this.globals
     if (this.flags.format === 'patch' && (filter ?? limit) !== undefined)
-      throw new CodedError('USAGE', sentence`a patch has every difference, so it takes no --filter or --limit`)
+      throw misuse(sentence`a patch has every difference, so it takes no --filter or --limit`)
     const [{pointInTimeNamed}, {metaDifference}] = await Promise.all([
       import('../../src/admin/topics/meta/point-in-time.js'),
       import('../../src/admin/topics/meta/difference.js'),

@@ -7,7 +7,7 @@ import {shown, withColumns} from '../../src/cli/output/view.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {askedNodeView, nodeView} from '../../src/cli/views/node-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class NodeList extends BaseCommand<typeof NodeList> {
   static override summary = 'List masters, routers and partition servers, including failed ones.'
@@ -54,8 +54,7 @@ export default class NodeList extends BaseCommand<typeof NodeList> {
     const {state: word, live} = this.flags
     const state = states.find((name) => name === word)
     if (word === undefined || state !== undefined) return state
-    throw new CodedError(
-      'USAGE',
+    throw misuse(
       live
         ? sentence`--state ${word} does not exist with --live`
         : sentence`--state ${word} does not exist without --live`,

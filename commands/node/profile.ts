@@ -5,7 +5,7 @@ import {integer} from '../../src/cli/parameters/args.js'
 import {profileView} from '../../src/cli/views/node-card-view.js'
 import {nodeId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 const profileMsMax = 60_000
 
@@ -28,9 +28,7 @@ export default class NodeProfile extends BaseCommand<typeof NodeProfile> {
     const {cpu, heap} = this.flags
     const ms = cpu ?? heap
     if (ms === undefined || ms > profileMsMax) {
-      throw new CodedError('USAGE', 'either --cpu or --heap is needed, with at most 1m', {
-        hint: sentence`examples: --cpu 10s, --heap 10s`,
-      })
+      throw misuse('either --cpu or --heap is needed, with at most 1m', sentence`examples: --cpu 10s, --heap 10s`)
     }
     return this.change(
       prepareProfile(this.session, nodeId(this.args.id), cpu === undefined ? 'heap' : 'cpu', ms),

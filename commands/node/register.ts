@@ -8,7 +8,7 @@ import {type Result, shown} from '../../src/cli/output/view.js'
 import {boolean, integer, string} from '../../src/cli/parameters/flags.js'
 import {registeredView} from '../../src/cli/views/node-view.js'
 import {namedNodeIdMax, nodeId} from '../../src/entity/ids.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 const serverFlags = [
   'data-dir',
@@ -62,7 +62,7 @@ With --role router, only checks whether this machine would be accepted as a rout
 
   async #router(): Promise<Result<RegisteredNode>> {
     const stray = serverFlags.find((name) => this.flags[name] !== undefined)
-    if (stray !== undefined) throw new CodedError('USAGE', `--${stray} cannot be used with --role router`)
+    if (stray !== undefined) throw misuse(`--${stray} cannot be used with --role router`)
     const {registerRouter} = await import('../../src/admin/topics/nodes/register-node.js')
     const {router} = await this.session.config()
     const {ip = null} = this.flags
@@ -90,7 +90,7 @@ With --role router, only checks whether this machine would be accepted as a rout
     }
     const numbers = Object.values(ports)
     if (new Set(numbers).size < numbers.length) {
-      throw new CodedError('USAGE', `the three ports of a server must differ, but are ${numbers.join(', ')}`)
+      throw misuse(`the three ports of a server must differ, but are ${numbers.join(', ')}`)
     }
     return {
       directory: flags['data-dir'] ?? global.data[0] ?? '.',

@@ -4,7 +4,7 @@ import {integer} from '../../src/cli/parameters/args.js'
 import {integer as number, string} from '../../src/cli/parameters/flags.js'
 import {nodeId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class NodeReplace extends PlanCommand<typeof NodeReplace> {
   static override hiddenAliases = ['node:recover']
@@ -27,7 +27,7 @@ export default class NodeReplace extends PlanCommand<typeof NodeReplace> {
 
   run() {
     const {to = this.args.new} = this.flags
-    if (to !== (this.args.new ?? to)) throw new CodedError('USAGE', sentence`NEW and --to name different servers`)
+    if (to !== (this.args.new ?? to)) throw misuse(sentence`NEW and --to name different servers`)
     const [old, target] = [nodeId(this.args.old), to === undefined ? null : nodeId(to)]
     const force = this.forced
     return this.propose((snapshot) =>

@@ -9,7 +9,7 @@ import {boolean, integer, string as text} from '../../src/cli/parameters/flags.j
 import {restartedView} from '../../src/cli/views/node-card-view.js'
 import {restartedProcessView} from '../../src/cli/views/routine-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError, refused} from '../../src/errors/coded-error.js'
+import {misuse, refused} from '../../src/errors/coded-error.js'
 
 const restartTimeoutMs = 600_000
 const clusterTimeoutMs = 3_600_000
@@ -69,9 +69,10 @@ With --all, restarts masters, partition servers and routers on all machines, one
   async run() {
     if (this.flags.all) return this.#restartAll()
     if (this.argvWords.length === 0)
-      throw new CodedError('USAGE', sentence`a node id or a configuration file is missing`, {
-        hint: sentence`example: vearchctl node restart ps1.toml`,
-      })
+      throw misuse(
+        sentence`a node id or a configuration file is missing`,
+        sentence`example: vearchctl node restart ps1.toml`,
+      )
     const {'max-unavailable': unavailableMax, 'leaders-last': leadersLast, 'wait-healthy': waitHealthy} = this.flags
     const {plan, groups} = await restartsOf(this.session, this.argvWords, {unavailableMax, leadersLast})
     const care = {waitHealthy, forced: this.globals.force ?? []}
@@ -81,8 +82,8 @@ With --all, restarts masters, partition servers and routers on all machines, one
   }
 
   async #restartAll() {
-    if (this.argvWords.length > 0) throw new CodedError('USAGE', sentence`give either servers or --all`)
-    if (this.flags.exec?.trim() === '') throw new CodedError('USAGE', sentence`--exec needs a command`)
+    if (this.argvWords.length > 0) throw misuse(sentence`give either servers or --all`)
+    if (this.flags.exec?.trim() === '') throw misuse(sentence`--exec needs a command`)
     this.timeoutMs = clusterTimeoutMs
     const {session, words} = this
     const version = this.flags.upgrade ? await this.commands.packageVersion() : null

@@ -26,7 +26,7 @@ import {writePrivately} from '../../src/env/files/private-file.js'
 import {isDetached, startDetached, tellProgress} from '../../src/env/process/detached.js'
 import {SystemdUnit, supervisionOf} from '../../src/env/process/systemd.js'
 import {endWithStarter, workerNumber} from '../../src/env/process/worker-process.js'
-import {CodedError, refused} from '../../src/errors/coded-error.js'
+import {misuse, refused} from '../../src/errors/coded-error.js'
 
 type NodeStep = Parameters<typeof stepLine>[0]
 type NodeWait = Parameters<typeof waitLines>[0]
@@ -314,19 +314,19 @@ A partition server keeps the node id of its data directory; a new server gets th
     if (id === undefined) return null
     for (const flag of ['ps', 'processes'] as const) {
       if ((this.flags[flag] ?? 1) > 1)
-        throw new CodedError('USAGE', `--node-id works for a single partition server, but --${flag} starts several`)
+        throw misuse(`--node-id works for a single partition server, but --${flag} starts several`)
     }
     if (roles.includes('ps')) return nodeId(id)
-    throw new CodedError('USAGE', '--node-id needs the role ps')
+    throw misuse('--node-id needs the role ps')
   }
 
   /** Errors: USAGE. */
   #servers(roles: readonly RoleName[]): number {
     const {ps: servers, processes = 1} = this.flags
     if (processes > 1 && !roles.includes('ps') && !roles.includes('router'))
-      throw new CodedError('USAGE', '--processes needs the role ps or router')
+      throw misuse('--processes needs the role ps or router')
     if (servers === 1 || roles.includes('ps')) return servers
-    throw new CodedError('USAGE', '--ps needs the role ps')
+    throw misuse('--ps needs the role ps')
   }
 
   #instead(roles: readonly RoleName[]): Instead {

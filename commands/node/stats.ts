@@ -8,7 +8,7 @@ import {integer} from '../../src/cli/parameters/args.js'
 import {string} from '../../src/cli/parameters/flags.js'
 import {nodeStatsView, routerFiguresView} from '../../src/cli/views/node-stats-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class NodeStatsCommand extends BaseCommand<typeof NodeStatsCommand> {
   static override strict = false
@@ -36,9 +36,7 @@ export default class NodeStatsCommand extends BaseCommand<typeof NodeStatsComman
 
   async #routers(): Promise<Result<RouterFigures>> {
     if (this.argvWords.length > 0) {
-      throw new CodedError('USAGE', sentence`routers have no node id`, {
-        hint: sentence`leave out the ids, or --role router`,
-      })
+      throw misuse(sentence`routers have no node id`, sentence`leave out the ids, or --role router`)
     }
     const {routerFigures} = await import('../../src/admin/topics/requests/rate-figures.js')
     return shown(await routerFigures(this.session), routerFiguresView)

@@ -18,7 +18,7 @@ import {boolean, string} from '../../src/cli/parameters/flags.js'
 import {stoppedView} from '../../src/cli/views/node-card-view.js'
 import {type NodeId, nodeId, type PartitionId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError, refused} from '../../src/errors/coded-error.js'
+import {type CodedError, misuse, refused} from '../../src/errors/coded-error.js'
 
 const stopTimeoutMs = 60_000
 
@@ -67,7 +67,7 @@ The server first transfers its leaders and finishes running requests. A supervis
     const {'data-dir': directory, 'pid-file': pidFile} = this.flags
     const {id} = this.args
     if (id !== undefined && (directory ?? pidFile) !== undefined) {
-      throw new CodedError('USAGE', sentence`give either a node id, or --data-dir or --pid-file`)
+      throw misuse(sentence`give either a node id, or --data-dir or --pid-file`)
     }
     if (id !== undefined) return remoteNode(this.session, nodeId(id), snapshot)
     if (pidFile !== undefined) return namedProcess(this.session, pidFile, snapshot)

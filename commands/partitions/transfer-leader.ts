@@ -5,7 +5,7 @@ import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, integer as number} from '../../src/cli/parameters/flags.js'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class PartitionsTransferLeader extends PlanCommand<typeof PartitionsTransferLeader> {
   static override aliases = ['leaders:transfer']
@@ -39,8 +39,9 @@ export default class PartitionsTransferLeader extends PlanCommand<typeof Partiti
     if (id === undefined && from !== undefined) {
       return this.propose((snapshot) => planTransferFrom(snapshot, nodeId(from), {to: target, max}))
     }
-    throw new CodedError('USAGE', sentence`give a partition id, or a server with --from`, {
-      hint: sentence`example: vearchctl partitions transfer-leader 3`,
-    })
+    throw misuse(
+      sentence`give a partition id, or a server with --from`,
+      sentence`example: vearchctl partitions transfer-leader 3`,
+    )
   }
 }

@@ -3,7 +3,7 @@ import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {roleFlags, roleSettings} from '../../src/cli/flags/role-flags.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class RoleSet extends RequestCommand<typeof RoleSet> {
   static override summary = 'Confine a custom role to databases and spaces, or change its limits.'
@@ -15,6 +15,6 @@ export default class RoleSet extends RequestCommand<typeof RoleSet> {
   async run() {
     const settings = roleSettings(this.flags)
     if (Object.keys(settings).length > 0) return this.ask(setRole(this.args.name, settings))
-    throw new CodedError('USAGE', sentence`name what to change: --confine, --reads, --writes or --storage`)
+    throw misuse(sentence`name what to change: --confine, --reads, --writes or --storage`)
   }
 }

@@ -4,7 +4,7 @@ import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {routerCacheView} from '../../src/cli/views/node-view.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class RouterCache extends BaseCommand<typeof RouterCache> {
   static override summary = 'Show what the routers have cached about a space.'
@@ -17,9 +17,7 @@ export default class RouterCache extends BaseCommand<typeof RouterCache> {
   async run() {
     const [, db, space] = /^([^/]+)\/([^/]+)$/.exec(this.args.space) ?? []
     if (db === undefined || space === undefined) {
-      throw new CodedError('USAGE', sentence`${this.args.space} is not a space name`, {
-        hint: sentence`write it as DB/SPACE`,
-      })
+      throw misuse(sentence`${this.args.space} is not a space name`, sentence`write it as DB/SPACE`)
     }
     return shown(await routerCache(this.session, db, space), routerCacheView)
   }

@@ -10,7 +10,7 @@
 
 import {sentence} from '../entity/sentence.js'
 import {systemClock} from '../env/clock.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import {understand} from './command-line.js'
 import {CommandSet, type LoadedCommands} from './command-set.js'
 import {habitHint} from './help/habits.js'
@@ -82,12 +82,12 @@ export async function runWords(commands: CommandSet, argv: readonly string[], wo
     case 'help':
       return (await import('./help/help.js')).showHelp(meaning.id, await commands.documented(), words)
     case 'unknown':
-      throw new CodedError('USAGE', sentence`unknown command: ${meaning.words}`, {
-        hint:
-          habitHint(meaning.words.split(' ')) ??
+      throw misuse(
+        sentence`unknown command: ${meaning.words}`,
+        habitHint(meaning.words.split(' ')) ??
           (meaning.nearest === null
             ? sentence`for help, run ${'vearchctl --help'}`
             : sentence`did you mean ${`vearchctl ${meaning.nearest}`}?`),
-      })
+      )
   }
 }

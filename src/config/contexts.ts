@@ -11,7 +11,7 @@
  * passwords, only for files that hold them.
  */
 import {joined, sentence, type Text} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, misuse} from '../errors/coded-error.js'
 import {type Context, type ContextKeyKind, contextKeys} from './context.js'
 import {didYouMean} from './nearest.js'
 import {parseToml} from './toml-syntax.js'
@@ -23,9 +23,9 @@ export function parseContexts(text: string, path: string): ReadonlyMap<string, C
 
 /** Such a name needs no quotes in TOML and no escapes in a file name. The TOML parser fails on keys of `Object.prototype`. */
 export function requireContextName(name: string): void {
-  if (name in {}) throw new CodedError('USAGE', `${name} is a reserved name`, {hint: 'choose another one'})
+  if (name in {}) throw misuse(`${name} is a reserved name`, 'choose another one')
   if (/^[A-Za-z0-9_-]+$/.test(name)) return
-  throw new CodedError('USAGE', `${name} is not a valid context name`, {hint: 'use letters, digits, - and _'})
+  throw misuse(`${name} is not a valid context name`, 'use letters, digits, - and _')
 }
 
 /** Returns the text with a new table at its end. */

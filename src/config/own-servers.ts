@@ -8,7 +8,7 @@
 
 import {join} from 'node:path'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import type {Config} from './config.js'
 
 /** The servers share the memory and the cores of one process, so more of them would show nothing new. */
@@ -31,9 +31,7 @@ export function startData({global}: Config, {conf, dataDirectories}: StartPlace)
   if (dataDirectories === null) return global.data
   const unclear = dataDirectories.find((directory) => directory.includes('\ufffd'))
   if (unclear !== undefined) {
-    throw new CodedError('USAGE', sentence`--data-dir ${unclear} is not UTF-8`, {
-      hint: sentence`set the terminal to UTF-8`,
-    })
+    throw misuse(sentence`--data-dir ${unclear} is not UTF-8`, sentence`set the terminal to UTF-8`)
   }
   return conf === null ? dataDirectories.map((directory) => join(directory, 'data')) : dataDirectories
 }

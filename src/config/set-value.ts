@@ -3,7 +3,7 @@
  * parsed tree could not guarantee.
  */
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, misuse} from '../errors/coded-error.js'
 import {loadConfig} from './load.js'
 import {type ConfigFinding, requireConfig} from './loaded.js'
 import {didYouMean} from './nearest.js'
@@ -58,9 +58,8 @@ function withLiteral(text: string, key: string, literal: string): SetValue {
     return {text: `${before}${before.endsWith('\n') ? '' : eol}${line}${text.slice(at)}`, before: null, after: literal}
   }
   if ([...places.values.keys()].some((other) => other === section || other.startsWith(`${section}.`)))
-    throw new CodedError('USAGE', `${section} is written without a header of its own, so add ${name} in an editor`)
-  if (section.includes('['))
-    throw new CodedError('USAGE', `${section} does not exist in the file`, {hint: 'first add a [[masters]] entry'})
+    throw misuse(`${section} is written without a header of its own, so add ${name} in an editor`)
+  if (section.includes('[')) throw misuse(`${section} does not exist in the file`, 'first add a [[masters]] entry')
   const gap = text === '' || /\n\r?\n$/.test(text) ? '' : text.endsWith('\n') ? eol : eol + eol
   return {text: `${text}${gap}[${section}]${eol}${line}`, before: null, after: literal}
 }
@@ -84,11 +83,12 @@ function requireKey(key: string): void {
   const plain = key.toLowerCase().replace(/\[\d+\]/, '')
   const isElement = /^masters\[\d+\]\./i.test(key)
   if (known.includes(plain) && plain.startsWith('masters.') === isElement) return
-  throw new CodedError('USAGE', sentence`unknown key: ${key}`, {
-    hint: plain.startsWith('masters.')
+  throw misuse(
+    sentence`unknown key: ${key}`,
+    plain.startsWith('masters.')
       ? 'for the first master, write masters[0].KEY'
       : (didYouMean(plain, known) ?? sentence`to list all keys: vearchctl config show`),
-  })
+  )
 }
 
 function faultsOf(text: string, path: string): ConfigFinding[] {

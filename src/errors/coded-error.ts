@@ -97,6 +97,15 @@ export function refused(detail: Text, hint?: Text): CodedError {
   return new CodedError('GUARD_FAILED', detail, hint === undefined ? {} : {hint})
 }
 
+/** The arguments or flags of a command cannot be used. */
+export function misuse(detail: Text, hint?: Text): CodedError {
+  return new CodedError('USAGE', detail, hint === undefined ? {} : {hint})
+}
+
+export function notFound(detail: Text, hint?: Text): CodedError {
+  return new CodedError('NOT_FOUND', detail, hint === undefined ? {} : {hint})
+}
+
 /** Nothing was changed for lack of room; the same request may succeed when there is some again. */
 export function exhausted(detail: Text, options: CodedErrorOptions = {}): CodedError {
   return new CodedError('PARTITION_RESOURCE_EXHAUSTED', detail, {retryable: true, ...options})

@@ -5,7 +5,7 @@ import {finished} from 'node:stream/promises'
 import {createGunzip} from 'node:zlib'
 import {sentence, type Text} from '../entity/sentence.js'
 import type {Disk, DiskFile} from '../env/disk.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, misuse} from '../errors/coded-error.js'
 
 const chunkBytes = 256 * 1024
 
@@ -37,7 +37,7 @@ export async function openBytes(
     const {head, chunks} = isPacked ? await withHead(unpacked(packed.chunks, path)) : packed
     const hex = head.toString('hex', 0, 10)
     for (const [start, what, hint] of foreign) {
-      if (start.test(hex)) throw new CodedError('USAGE', sentence`${path} is ${what}`, {hint})
+      if (start.test(hex)) throw misuse(sentence`${path} is ${what}`, hint)
     }
     return {path, head, isPacked, chunks, bytes, close}
   } catch (thrown) {

@@ -3,7 +3,7 @@ import {Buffer} from 'node:buffer'
 import {gzipSync} from 'node:zlib'
 import {stringifyJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import {type EncodedColumn, type EncodedDocument, type FileEncoder, tableValue} from './encoder.js'
 import {guarded} from './formula-guard.js'
 import {formatNamed} from './open-rows.js'
@@ -79,13 +79,12 @@ async function encoderOf(
     }
     case 'xlsx':
     case 'npz':
-      throw new CodedError('USAGE', sentence`${format} can be imported, but not exported`, {
-        hint: sentence`write .csv or .parquet`,
-      })
+      throw misuse(sentence`${format} can be imported, but not exported`, sentence`write .csv or .parquet`)
     default:
-      throw new CodedError('USAGE', sentence`${format} has only vectors, without the ids and fields of the documents`, {
-        hint: sentence`write them beside the other fields: --to FILE.csv --vectors FILE.${format}`,
-      })
+      throw misuse(
+        sentence`${format} has only vectors, without the ids and fields of the documents`,
+        sentence`write them beside the other fields: --to FILE.csv --vectors FILE.${format}`,
+      )
   }
 }
 

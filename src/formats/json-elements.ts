@@ -6,7 +6,7 @@
  * following objects are rows, and which are parts of one.
  */
 import {sentence, type Text} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, misuse} from '../errors/coded-error.js'
 
 /** What decides where an object ends. */
 const landmark = /["{}[\]]/g
@@ -116,9 +116,10 @@ export class JsonCutter {
   }
 
   #damaged(fault: Text): CodedError {
-    return new CodedError('USAGE', sentence`${this.path} is not JSON: line ${this.#line}: ${fault}`, {
-      hint: sentence`look there for a missing bracket or quote; if each line is one object, add --format jsonl`,
-    })
+    return misuse(
+      sentence`${this.path} is not JSON: line ${this.#line}: ${fault}`,
+      sentence`look there for a missing bracket or quote; if each line is one object, add --format jsonl`,
+    )
   }
 }
 

@@ -6,7 +6,7 @@
 import {isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {getOrMake} from '../entity/maps.js'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, misuse} from '../errors/coded-error.js'
 import {Decimal} from './decimal.js'
 import {type Element, JsonCutter, membersOf} from './json-elements.js'
 import {embeddingRows, isFailedRequest, tableRows} from './json-tables.js'
@@ -84,7 +84,7 @@ async function* listPieces(
     if (cutter.pendingCharacters > tableCharactersMax) {
       const detail = sentence`${path} is one object of more than 256 MiB, which has to be read as a whole`
       const hint = sentence`write a line for each row, for example in pandas: to_json(…, orient='records', lines=True)`
-      throw new CodedError('USAGE', detail, {hint})
+      throw misuse(detail, hint)
     }
   }
   yield rowsOfWaiting()
@@ -93,7 +93,7 @@ async function* listPieces(
 }
 
 function endless(path: string, line: number): CodedError {
-  return new CodedError('USAGE', sentence`${path}: the object that begins in line ${line} has no end`)
+  return misuse(sentence`${path}: the object that begins in line ${line} has no end`)
 }
 
 function numberAt(text: string, position: number): Decimal {

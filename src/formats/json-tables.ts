@@ -9,7 +9,7 @@
 import {floatsOfBase64} from '../entity/base64-vector.js'
 import {isObject, type JsonObject, ownField} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import {indexName} from './table-header.js'
 
 const chromaColumns = {ids: 'id', embeddings: 'embedding', documents: 'document', metadatas: 'metadata', uris: 'uri'}
@@ -79,7 +79,7 @@ function byColumns(columns: readonly (readonly [string, readonly unknown[]])[], 
   const lengths = new Set(columns.map(([, {length}]) => length))
   if (lengths.size > 1) {
     const each = columns.map(([name, {length}]) => `${name} ${length}`).join(', ')
-    throw new CodedError('USAGE', sentence`the columns of ${path} have different lengths: ${each}`)
+    throw misuse(sentence`the columns of ${path} have different lengths: ${each}`)
   }
   return (columns[0]?.[1] ?? []).map((_, at) => Object.fromEntries(columns.map(([name, cells]) => [name, cells[at]])))
 }
@@ -105,7 +105,7 @@ function byLabels(table: Readonly<Record<string, JsonObject>>, path: string): Js
   if (hasColumnsOutside === undefined) {
     const detail = sentence`${path} does not tell whether ${outer.slice(0, 3).join(', ')} are its rows or its columns`
     const hint = sentence`write it in pandas with reset_index().to_json(orient='records')`
-    throw new CodedError('USAGE', detail, {hint})
+    throw misuse(detail, hint)
   }
   if (!hasColumnsOutside) return withIndex(parts, outer)
   const rowOf = (key: string) =>

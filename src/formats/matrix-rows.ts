@@ -6,7 +6,7 @@
 import {Buffer} from 'node:buffer'
 import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, misuse} from '../errors/coded-error.js'
 import type {FileBytes} from './file-bytes.js'
 import {type ElementType, elementType, type NpyHeader, noNumbers, npyHeader} from './npy-header.js'
 import type {Row, RowSource} from './row-source.js'
@@ -41,7 +41,7 @@ export async function* npyCells(
   {type, shape: [rows = 1, width], start}: NpyHeader,
 ): AsyncGenerator<unknown[]> {
   const bytes = (width ?? 1) * type.bytes
-  if (bytes === 0) throw new CodedError('USAGE', sentence`${path} has no rows`)
+  if (bytes === 0) throw misuse(sentence`${path} has no rows`)
   let pending: Buffer = Buffer.alloc(0)
   let [skip, done] = [start, 0]
   for await (const chunk of chunks) {
@@ -95,10 +95,7 @@ export async function* vecsVectors(file: FileBytes, format: 'fvecs' | 'ivecs'): 
     while (at + 4 <= all.length) {
       const width = all.readInt32LE(at)
       if (width < 1 || width > dimensionMax) {
-        throw new CodedError(
-          'USAGE',
-          sentence`${file.path} is not in the format ${format}: vector ${done + 1} has the length ${width}`,
-        )
+        throw misuse(sentence`${file.path} is not in the format ${format}: vector ${done + 1} has the length ${width}`)
       }
       const end = at + 4 + width * type.bytes
       if (end > all.length) break
@@ -117,14 +114,15 @@ const dimensionMax = 1_000_000
 
 function cutOff(path: string, whole: number, rows: number | null): CodedError {
   return rows === null
-    ? new CodedError('USAGE', sentence`${path} is cut off after ${whole} vectors`)
-    : new CodedError('USAGE', sentence`${path} is cut off after ${whole} of ${rows} vectors`)
+    ? misuse(sentence`${path} is cut off after ${whole} vectors`)
+    : misuse(sentence`${path} is cut off after ${whole} of ${rows} vectors`)
 }
 
 function overlong(path: string, rows: number): CodedError {
-  return new CodedError('USAGE', sentence`${path} has more data than the ${rows} vectors that its header names`, {
-    hint: sentence`if several arrays were saved to it, join them with numpy.concatenate and save that`,
-  })
+  return misuse(
+    sentence`${path} has more data than the ${rows} vectors that its header names`,
+    sentence`if several arrays were saved to it, join them with numpy.concatenate and save that`,
+  )
 }
 
 function vectorAt(bytes: Buffer, offset: number, width: number, {bytes: size, read, array}: ElementType) {

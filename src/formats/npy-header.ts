@@ -2,7 +2,7 @@
 import {Buffer} from 'node:buffer'
 import {renderDate} from '../entity/date.js'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, misuse} from '../errors/coded-error.js'
 import {textOfBytes} from './file-text.js'
 
 export interface ElementType {
@@ -77,7 +77,7 @@ export function elementType(name: string): ElementType | null {
 /** `head` is the beginning of the file. Errors: USAGE. */
 export function npyHeader(head: Buffer, path: string): NpyHeader {
   const isNpy = head.toString('latin1', 0, 6) === '\x93NUMPY' && head.length >= 12
-  if (!isNpy) throw new CodedError('USAGE', sentence`${path} is not in the format npy`)
+  if (!isNpy) throw misuse(sentence`${path} is not in the format npy`)
   const isFirstVersion = head[6] === 1
   const length = isFirstVersion ? head.readUInt16LE(8) : head.readUInt32LE(8)
   const from = isFirstVersion ? 10 : 12
@@ -88,17 +88,19 @@ export function npyHeader(head: Buffer, path: string): NpyHeader {
   if (type === null || (type.array === null && axes.length > 1)) throw noNumbers(path, name)
   const shape = axes.length > 2 ? axes.filter((count, at) => count !== 1 || at === 0) : axes
   if (shape.length > 2) {
-    throw new CodedError('USAGE', sentence`${path} is not a matrix with one vector in each row`, {
-      hint: sentence`save it in NumPy with numpy.ascontiguousarray(array.reshape(len(array), -1))`,
-    })
+    throw misuse(
+      sentence`${path} is not a matrix with one vector in each row`,
+      sentence`save it in NumPy with numpy.ascontiguousarray(array.reshape(len(array), -1))`,
+    )
   }
   return {type, shape, start: from + length, isByColumns: shape.length > 1 && /'fortran_order': *True/.test(header)}
 }
 
 export function noNumbers(path: string, type: string): CodedError {
-  return new CodedError('USAGE', sentence`${path} has elements of the type ${type}, not numbers`, {
-    hint: sentence`save vectors in NumPy with numpy.stack(array).astype('float32'), and texts in an .npz file with array.astype(str)`,
-  })
+  return misuse(
+    sentence`${path} has elements of the type ${type}, not numbers`,
+    sentence`save vectors in NumPy with numpy.stack(array).astype('float32'), and texts in an .npz file with array.astype(str)`,
+  )
 }
 
 function utf32(stored: Buffer): string {

@@ -1,7 +1,7 @@
 /** Reads NumPy's `.npz`, in which each array is a column: a matrix has vectors, and a single value belongs to every row. */
 import {Buffer} from 'node:buffer'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import {withHead} from './file-bytes.js'
 import {matrixColumn, npyCells, npyColumns} from './matrix-rows.js'
 import {type NpyHeader, npyHeader} from './npy-header.js'
@@ -17,7 +17,7 @@ export async function npzRows(
   const arrays: {name: string; header: NpyHeader; pieces: AsyncIterator<unknown[]>; cells: unknown[]}[] = []
   const names = [...entries.keys()].map((name) => name.replace(/\.npy$/, ''))
   if (wanted !== undefined && !names.includes(wanted))
-    throw new CodedError('USAGE', sentence`${path} has no array ${wanted}, only ${names.join(', ')}`)
+    throw misuse(sentence`${path} has no array ${wanted}, only ${names.join(', ')}`)
   for (const [at, entry] of [...entries.values()].entries()) {
     const name = names[at] ?? ''
     if (wanted !== undefined && name !== wanted) continue
@@ -30,7 +30,7 @@ export async function npzRows(
   if (rows === undefined || lengths.size > 1) {
     const detail = sentence`the arrays of ${path} are not the columns of one table: ${names.join(', ')}`
     const hint = sentence`choose one with --sheet NAME`
-    throw new CodedError('USAGE', detail, {hint})
+    throw misuse(detail, hint)
   }
   const pieces = async function* (): AsyncGenerator<Row[]> {
     for (let done = 0; done < rows; ) {

@@ -6,7 +6,7 @@ import {jsonOrNull} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
 import type {Env} from '../env/env.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import {csvRows} from './csv-rows.js'
 import {closer, type FileBytes, openBytes, openForReading} from './file-bytes.js'
 import {textOfFile} from './file-text.js'
@@ -44,7 +44,7 @@ async function rowsOf(
   const isZip = file.head.toString('latin1', 0, 4) === 'PK\x03\x04'
   const format = isZip ? 'xlsx' : named === null || named === 'xlsx' ? formatOf(file) : named
   if (options.sheet !== undefined && !isZip)
-    throw new CodedError('USAGE', sentence`--sheet is for .xlsx and .npz, and ${path} is neither`)
+    throw misuse(sentence`--sheet is for .xlsx and .npz, and ${path} is neither`)
   const start = file.head.toString('latin1', 0, 4_096).replaceAll('\0', '')
   const text = () => textOfFile(file, options.encoding)
   // A format that is not read from beginning to end needs a file that is unpacked.
@@ -105,9 +105,10 @@ async function archiveRows(whole: DiskFile, file: FileBytes, options: ReadingOpt
   if ([...entries.keys()].every((name) => name.endsWith('.npy'))) {
     return {format: 'npz', ...(await (await import('./npz-rows.js')).npzRows(entries, file, options))} as const
   }
-  throw new CodedError('USAGE', sentence`${file.path} is a ZIP archive, but neither .xlsx nor .npz`, {
-    hint: sentence`save it as .xlsx or CSV, or unpack it first`,
-  })
+  throw misuse(
+    sentence`${file.path} is a ZIP archive, but neither .xlsx nor .npz`,
+    sentence`save it as .xlsx or CSV, or unpack it first`,
+  )
 }
 
 /** The format that a name ends with, also before `.gz`. */
@@ -127,9 +128,10 @@ function formatOf({head, path}: FileBytes): FileFormat {
   if (first === '[') return 'json'
   if (first === '{') return isLineOfJson(head) ? 'jsonl' : 'json'
   if (head.subarray(0, 4_096).includes(0) && !isWide(head)) {
-    throw new CodedError('USAGE', sentence`the format of ${path} is not known`, {
-      hint: sentence`name it with --format: ${fileFormats.join(', ')}`,
-    })
+    throw misuse(
+      sentence`the format of ${path} is not known`,
+      sentence`name it with --format: ${fileFormats.join(', ')}`,
+    )
   }
   return 'csv'
 }

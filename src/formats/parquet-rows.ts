@@ -15,7 +15,7 @@ import {renderDate} from '../entity/date.js'
 import {isObject, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, misuse} from '../errors/coded-error.js'
 import {closer} from './file-bytes.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {parquetValues} from './parquet-values.js'
@@ -80,10 +80,9 @@ async function* pieces(opened: Opened): AsyncGenerator<Row[], undefined> {
     if (!hasPageIndex && group.total_byte_size > groupBytesMax) throw tooLarge(path, group.total_byte_size)
     const column = await damagedColumn(buffer, group).catch(damaged(path))
     if (column !== null) {
-      throw new CodedError(
-        'USAGE',
+      throw misuse(
         sentence`${path} is damaged: a checksum of column ${column} is wrong in rows ${groupStart + 1} to ${groupEnd}`,
-        {hint: sentence`copy or write the file again`},
+        sentence`copy or write the file again`,
       )
     }
     const step = hasPageIndex ? rowsAtOnce : groupEnd - groupStart
@@ -144,11 +143,11 @@ function bufferOf(file: DiskFile, byteLength: number): AsyncBuffer {
 function tooLarge(path: string, bytes: bigint): CodedError {
   const detail = sentence`${path} has a row group of ${bytes >> 20n} MiB, which has to be read as a whole`
   const hint = sentence`write it with smaller ones, for example in pandas: to_parquet(…, row_group_size=10000)`
-  return new CodedError('USAGE', detail, {hint})
+  return misuse(detail, hint)
 }
 
 function encrypted(path: string): CodedError {
-  return new CodedError('USAGE', sentence`${path} is encrypted`, {hint: sentence`write it again without encryption`})
+  return misuse(sentence`${path} is encrypted`, sentence`write it again without encryption`)
 }
 
 /** For `catch`: throws an error of the library as USAGE. */

@@ -1,6 +1,6 @@
 /** Which row of a table has the names of its columns, what columns without a name are, and whether its last row is a sum. */
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import type {Row} from './row-source.js'
 
 export interface TableHeader {
@@ -21,10 +21,10 @@ export function tableHeader(
   width: number,
   {path, names}: {readonly path: string; readonly names: readonly string[] | null},
 ): TableHeader {
-  if (width === 0) throw new CodedError('USAGE', sentence`${path} has no rows`)
+  if (width === 0) throw misuse(sentence`${path} has no rows`)
   if (names !== null) {
     if (names.length === width) return {rowsAbove: 0, columns: names}
-    throw new CodedError('USAGE', sentence`--names has ${names.length} names, and ${path} has ${width} columns`)
+    throw misuse(sentence`--names has ${names.length} names, and ${path} has ${width} columns`)
   }
   const used = Array.from({length: width}, (_, at) => at).filter((at) => rows.some((row) => row[at]?.trim()))
   // pandas gives its index no name.
@@ -42,9 +42,10 @@ export function tableHeader(
   }
   const found = header.find((cell) => value.test(cell))
   if (found !== undefined) {
-    throw new CodedError('USAGE', sentence`${path} has no header: its first row has the value ${found.slice(0, 40)}`, {
-      hint: sentence`name its ${width} columns, for example: --names id,title,vector`,
-    })
+    throw misuse(
+      sentence`${path} has no header: its first row has the value ${found.slice(0, 40)}`,
+      sentence`name its ${width} columns, for example: --names id,title,vector`,
+    )
   }
   const below = rows.slice(at + 1).filter((row) => filled(row) > 0)
   const columns = header.map((name, column) => {

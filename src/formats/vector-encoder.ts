@@ -3,7 +3,7 @@
 import {Buffer} from 'node:buffer'
 import {gzipSync} from 'node:zlib'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import {formatNamed} from './open-rows.js'
 
 const headerBytes = 128
@@ -19,7 +19,7 @@ export class VectorEncoder {
   ) {
     const format = formatNamed(path)
     if (format !== 'npy' && format !== 'fvecs' && format !== 'ivecs')
-      throw new CodedError('USAGE', sentence`--vectors ${path} does not end with .npy, .fvecs or .ivecs`)
+      throw misuse(sentence`--vectors ${path} does not end with .npy, .fvecs or .ivecs`)
     this.#format = format
     this.#isPacked = /\.gz$/i.test(path)
   }
@@ -49,9 +49,6 @@ export class VectorEncoder {
   #write(bytes: Buffer, element: number, at: number): void {
     if (this.#format !== 'ivecs') bytes.writeFloatLE(element, at)
     else if ((element | 0) === element) bytes.writeInt32LE(element, at)
-    else
-      throw new CodedError('USAGE', sentence`ivecs takes whole numbers of 32 bits, not ${element}`, {
-        hint: sentence`write .fvecs or .npy`,
-      })
+    else throw misuse(sentence`ivecs takes whole numbers of 32 bits, not ${element}`, sentence`write .fvecs or .npy`)
   }
 }

@@ -4,7 +4,7 @@
  */
 import {posix} from 'node:path'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {misuse} from '../errors/coded-error.js'
 import type {ReadingOptions, Row, RowSource} from './row-source.js'
 import {tableHeader, withoutTotal} from './table-header.js'
 import {attribute, runsText, type WorkbookElement, xmlElementsIn, xmlElementsOf, xmlText} from './xlsx-xml.js'
@@ -58,11 +58,12 @@ export async function xlsxRows(
     if (head.length > 0) sheets.push({name: attribute(element, 'name'), isHidden, entry, head})
   }
   const [sheet, other] = sheets.filter(({name, isHidden}) => (wanted === undefined ? !isHidden : name === wanted))
-  if (sheets.length === 0) throw new CodedError('USAGE', sentence`${path} has no rows`)
+  if (sheets.length === 0) throw misuse(sentence`${path} has no rows`)
   if (sheet === undefined || other !== undefined) {
-    throw new CodedError('USAGE', sentence`${path} has rows in the sheets ${sheets.map(({name}) => name).join(', ')}`, {
-      hint: sentence`choose one with --sheet NAME`,
-    })
+    throw misuse(
+      sentence`${path} has rows in the sheets ${sheets.map(({name}) => name).join(', ')}`,
+      sentence`choose one with --sheet NAME`,
+    )
   }
 
   const width = Math.max(...sheet.head.map(({cells}) => cells.length))

@@ -13,7 +13,7 @@ import {dirname, join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
 import type {Env} from '../env/env.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, notFound} from '../errors/coded-error.js'
 import {EmbeddedStore} from '../meta/embedded/embedded-store.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import {EtcdMaintenance} from '../meta/etcd-store-maintenance.js'
@@ -50,9 +50,10 @@ export async function migrateToEtcd(env: Env, request: MigrationRequest): Promis
   const {config, master, signal} = request
   const source = embeddedDirectory(config)
   if (!(await env.disk.exists(source))) {
-    throw new CodedError('NOT_FOUND', sentence`there is no embedded metadata in ${source}`, {
-      hint: sentence`run this on the machine of the master, with the configuration file of the master`,
-    })
+    throw notFound(
+      sentence`there is no embedded metadata in ${source}`,
+      sentence`run this on the machine of the master, with the configuration file of the master`,
+    )
   }
   const embedded = new EmbeddedStore({directory: source}, env)
   await embedded.start()

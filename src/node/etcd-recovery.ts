@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import {sentence} from '../entity/sentence.js'
 import type {Env} from '../env/env.js'
 import {addressIn, portState} from '../env/net/port-state.js'
-import {CodedError, refused} from '../errors/coded-error.js'
+import {notFound, refused} from '../errors/coded-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import {probePort} from '../ps/server/ports.js'
 import {etcdAccess} from './etcd-address.js'
@@ -19,9 +19,10 @@ export async function recoverEtcd(env: Env, request: MigrationRequest): Promise<
   const spec = await memberSpec(env, config, master.name)
   const member = join(spec.dataDir, 'member')
   if (!(await env.disk.exists(member))) {
-    throw new CodedError('NOT_FOUND', sentence`there is no data of etcd in ${spec.dataDir}`, {
-      hint: sentence`run this on the machine of the master, with the configuration file of the master`,
-    })
+    throw notFound(
+      sentence`there is no data of etcd in ${spec.dataDir}`,
+      sentence`run this on the machine of the master, with the configuration file of the master`,
+    )
   }
   for (const {name, peerUrl} of spec.initialCluster) {
     if ((await portState(addressIn(peerUrl), peerTimeoutMs)) !== 'open') continue

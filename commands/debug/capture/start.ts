@@ -8,7 +8,7 @@ import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {captureView} from '../../../src/cli/views/capture-view.js'
 import {sentence} from '../../../src/entity/sentence.js'
-import {CodedError} from '../../../src/errors/coded-error.js'
+import {misuse} from '../../../src/errors/coded-error.js'
 
 const everyMsDefault = 5_000
 const everyMsMin = 100
@@ -47,9 +47,10 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
       'size-limit': sizeMax = sizeMaxDefault,
     } = this.flags
     if (everyMs < everyMsMin || sizeMax > sizeMaxMax) {
-      throw new CodedError('USAGE', sentence`--every is too short, or --size-limit is too large`, {
-        hint: `minimum: --every ${everyMsMin}ms; maximum: --size-limit ${sizeMaxMax / 1_000_000}MB`,
-      })
+      throw misuse(
+        sentence`--every is too short, or --size-limit is too large`,
+        `minimum: --every ${everyMsMin}ms; maximum: --size-limit ${sizeMaxMax / 1_000_000}MB`,
+      )
     }
     this.announceDryRun()
     if (this.globals['dry-run']) return shownRows([], captureView)

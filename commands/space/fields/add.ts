@@ -4,7 +4,7 @@ import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import {string as word} from '../../../src/cli/parameters/args.js'
 import {boolean, integer, string} from '../../../src/cli/parameters/flags.js'
 import {sentence} from '../../../src/entity/sentence.js'
-import {CodedError} from '../../../src/errors/coded-error.js'
+import {misuse} from '../../../src/errors/coded-error.js'
 
 export default class SpaceFieldsAdd extends RequestCommand<typeof SpaceFieldsAdd> {
   static override strict = false
@@ -35,7 +35,7 @@ export default class SpaceFieldsAdd extends RequestCommand<typeof SpaceFieldsAdd
     const {dimension, index: indexType, nullable, dynamic} = this.flags
     const params = assignments(this.argvWords.slice(3))
     const hasParams = Object.keys(params).length > 0
-    if (hasParams && indexType === undefined) throw new CodedError('USAGE', sentence`parameters need --index`)
+    if (hasParams && indexType === undefined) throw misuse(sentence`parameters need --index`)
     const {field: name, type} = this.args
     const field = {
       ...{name, type},

@@ -2,7 +2,7 @@ import {addRange} from '../../../src/admin/topics/entities/partition-requests.js
 import {RequestCommand} from '../../../src/cli/command/request-command.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {sentence} from '../../../src/entity/sentence.js'
-import {CodedError} from '../../../src/errors/coded-error.js'
+import {misuse} from '../../../src/errors/coded-error.js'
 
 export default class SpaceRangesAdd extends RequestCommand<typeof SpaceRangesAdd> {
   static override summary = 'Add a date range to a space that is partitioned by date.'
@@ -22,9 +22,10 @@ export default class SpaceRangesAdd extends RequestCommand<typeof SpaceRangesAdd
     const {space, range, until} = this.args
     // The masters read a number as seconds since 1970.
     if (/^\d{4,8}$/.test(until))
-      throw new CodedError('USAGE', sentence`${until} would be read as seconds, which is a time in 1970`, {
-        hint: sentence`write the date as in 2026-09-01`,
-      })
+      throw misuse(
+        sentence`${until} would be read as seconds, which is a time in 1970`,
+        sentence`write the date as in 2026-09-01`,
+      )
     return this.askAbout(space, (row) => addRange(row, range, until))
   }
 }

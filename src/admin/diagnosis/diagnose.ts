@@ -12,7 +12,7 @@
 
 import {getOrMake} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
 import {type Answer, masterUrlOf} from '../snapshot/answer.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
@@ -83,7 +83,7 @@ export function checkOf(code: string): Check {
   const wanted = code.toUpperCase()
   const check = catalogue.find((known) => known.code === wanted)
   if (check !== undefined) return check
-  throw new CodedError('USAGE', sentence`check ${code} does not exist`, {hint: 'vearchctl doctor list'})
+  throw misuse(sentence`check ${code} does not exist`, 'vearchctl doctor list')
 }
 
 /** Errors: USAGE for an unknown code. */

@@ -1,4 +1,4 @@
-import {CodedError} from '../../errors/coded-error.js'
+import {notFound} from '../../errors/coded-error.js'
 import {findingTexts} from '../diagnosis/diagnose.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
 import type {PlanJournal} from './plan-journal.js'
@@ -7,9 +7,10 @@ import type {PlanJournal} from './plan-journal.js'
 export async function baselineOf(journal: Pick<PlanJournal, 'findings'>, plan: string, snapshot: ClusterSnapshot) {
   const before = await journal.findings(plan)
   if (before === null) {
-    throw new CodedError('NOT_FOUND', `the findings from when plan ${plan} was made are not on this machine`, {
-      hint: 'only plans made on this machine have them: vearchctl plan list',
-    })
+    throw notFound(
+      `the findings from when plan ${plan} was made are not on this machine`,
+      'only plans made on this machine have them: vearchctl plan list',
+    )
   }
   const now = new Set(findingTexts(snapshot))
   return {known: new Set(before), gone: before.filter((text) => !now.has(text))}

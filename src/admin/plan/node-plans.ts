@@ -7,7 +7,7 @@ import type {NodeId} from '../../entity/ids.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Server} from '../../entity/server.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError, notFound, refused} from '../../errors/coded-error.js'
 import {requireAlive} from '../diagnosis/placement/guards.js'
 import {unknownNode} from '../session/node-calls.js'
 import type {CordonRecord} from '../session/records/metadata.js'
@@ -100,7 +100,7 @@ export function planForget(snapshot: ClusterSnapshot, node: NodeId, options: Opt
   const {failServers, startedServers, cordons, servers} = snapshot.metadata
   const records = servers.has(node) ? [] : [startedServers.get(node), cordons.get(node)]
   if (!failServers.has(node) && records.every((record) => record === undefined))
-    throw new CodedError('NOT_FOUND', sentence`node ${node} has no failure record`, {hint: 'vearchctl node list'})
+    throw notFound(sentence`node ${node} has no failure record`, 'vearchctl node list')
   const draft = new PlanDraft(snapshot, {action: `node forget ${node}`, ...options})
   const left = draft.placements.on(node)
   if (left.length > 0 && !isAlive(snapshot, node)) {

@@ -12,7 +12,7 @@ import {encodeJson, jsonOrNull, stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {type Disk, withFile, writeSynced} from '../../env/disk.js'
 import {isIdentityAlive, ownIdentity} from '../../env/process/process-identity.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {notFound} from '../../errors/coded-error.js'
 import {objectOrNull, wholeLines} from '../session/loose-json.js'
 import type {Plan} from './plan.js'
 
@@ -68,9 +68,10 @@ export class PlanJournal {
   async read(id: string): Promise<PlanHistory> {
     const history = await this.find(id)
     if (history !== null) return history
-    throw new CodedError('NOT_FOUND', sentence`plan ${id} does not exist in ${this.directory}`, {
-      hint: sentence`for the plans of this machine: vearchctl plan list. For one of another machine: vearchctl tasks list, or run its command again, which plans what is left`,
-    })
+    throw notFound(
+      sentence`plan ${id} does not exist in ${this.directory}`,
+      sentence`for the plans of this machine: vearchctl plan list. For one of another machine: vearchctl tasks list, or run its command again, which plans what is left`,
+    )
   }
 
   async find(id: string): Promise<PlanHistory | null> {

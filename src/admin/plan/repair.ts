@@ -9,7 +9,7 @@ import {dbId, type NodeId, nodeId, type PartitionId, partitionId} from '../../en
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {shellCommand} from '../../entity/shell-word.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError, notFound, refused} from '../../errors/coded-error.js'
 import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {type Finding, findingText, subjectText} from '../diagnosis/finding.js'
 import {counted} from '../messages/message.js'
@@ -44,7 +44,7 @@ export function planRepair(
   if (found.length === 0) {
     const none =
       subject === null ? sentence`${check.code} has no finding` : sentence`${check.code} has no finding for ${subject}`
-    throw new CodedError('NOT_FOUND', none, {hint: `vearchctl doctor ${check.code}`})
+    throw notFound(none, `vearchctl doctor ${check.code}`)
   }
   const recipe = recipes[check.code]
   if (recipe === undefined) {

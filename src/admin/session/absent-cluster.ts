@@ -1,6 +1,6 @@
 import {nearestName} from '../../config/nearest.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, notFound} from '../../errors/coded-error.js'
 import {clusterNames, type MetaReading, sourceOf} from '../../meta/reading.js'
 
 /**
@@ -17,11 +17,12 @@ export async function absentCluster(meta: MetaReading): Promise<CodedError> {
     nearest === null
       ? sentence`select the cluster with --cluster ${names[0]}, --conf or --context`
       : sentence`did you mean ${`--cluster ${nearest}`}?`
-  return new CodedError('NOT_FOUND', detail, {hint})
+  return notFound(detail, hint)
 }
 
 export function noMetadata(meta: Pick<MetaReading, 'place' | 'keys' | 'revision'>): CodedError {
-  return new CodedError('NOT_FOUND', sentence`no metadata of cluster ${meta.keys.cluster} found (${sourceOf(meta)})`, {
-    hint: sentence`check the cluster name (global.name in the configuration of the masters), and set it with --cluster or --conf`,
-  })
+  return notFound(
+    sentence`no metadata of cluster ${meta.keys.cluster} found (${sourceOf(meta)})`,
+    sentence`check the cluster name (global.name in the configuration of the masters), and set it with --cluster or --conf`,
+  )
 }

@@ -13,7 +13,7 @@ import {parseJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import type {NodeRequest} from '../../env/net/node-request.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, misuse} from '../../errors/coded-error.js'
 import type {Credentials} from '../../http/auth.js'
 import type {EtcdReader} from '../../meta/etcd-reader/etcd-reader.js'
 import type {EtcdStoreOptions} from '../../meta/etcd-store-calls.js'
@@ -294,5 +294,5 @@ function endpointUrl(flag: string, endpoint: string, defaultPort: number, scheme
     /^(https?:\/\/)?(\[[^\]]+\]|[^:/]+)(?::(\d+))?\/?$/.exec(endpoint) ?? []
   if (host !== undefined) return `${scheme}${host}:${port ?? defaultPort}`
   const withoutPassword = endpoint.replace(/^(\w+:\/\/)?.*@/, '$1***@')
-  throw new CodedError('USAGE', `${flag} ${withoutPassword} is not an endpoint`, {hint: sentence`write host:port`})
+  throw misuse(`${flag} ${withoutPassword} is not an endpoint`, sentence`write host:port`)
 }

@@ -6,7 +6,7 @@
  * The result is the last revision at which no record is dated later than the given time. It may include a change
  * without a date that was made after that time, which commands point out.
  */
-import {CodedError, tolerating} from '../../errors/coded-error.js'
+import {CodedError, notFound, tolerating} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import {fieldsIn} from '../../meta/repository.js'
 import type {JournalledChange} from './changes/journal.js'
@@ -25,7 +25,7 @@ export async function revisionAt({timeMs, readingAt, journal}: RevisionSearch): 
   const latestNow = await latestDate(now)
   const [least, most] = journalBounds(journal, timeMs, now.revision)
   if (latestNow === null && journal.length === 0)
-    throw new CodedError('NOT_FOUND', 'the metadata contains no times', {hint: 'give a revision instead'})
+    throw notFound('the metadata contains no times', 'give a revision instead')
   const dateAt = async (revision: number) => (revision === now.revision ? latestNow : latestAt(revision, readingAt))
   const isLater = (date: LatestDate) => typeof date === 'number' && date > timeMs
   // Compacted revisions come first, then those that fit, then the later ones.

@@ -15,7 +15,7 @@ import {isObject} from '../../entity/json.js'
 import {getOrMake} from '../../entity/maps.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {type CodedError, notFound, refused} from '../../errors/coded-error.js'
 import type {EtcdMaintenance} from '../../meta/etcd-store-maintenance.js'
 import {Keys} from '../../meta/keys.js'
 import {ContentReading, type MetaReading, StoreReading, sourceOf} from '../../meta/reading.js'
@@ -270,7 +270,7 @@ export class Session {
     if (about === null || name === wanted) return masters
     const detail = sentence`${about.master} is a master of cluster ${String(name)}, not of ${wanted}`
     const hint = sentence`select the cluster with --cluster ${String(name)}, --conf or --context`
-    throw new CodedError('NOT_FOUND', detail, {hint})
+    throw notFound(detail, hint)
   }
 
   async #masterCalls(): Promise<MasterCalls> {

@@ -3,7 +3,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {EncodingError} from '../../entity/text.js'
 import {decodeFileText, likelyEncoding, type TextTraits, utf16Of} from '../../entity/text-encoding.js'
 import type {Disk} from '../../env/disk.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError, misuse, notFound, refused} from '../../errors/coded-error.js'
 import type {Target} from './contexts/target.js'
 
 /** Errors: NOT_FOUND; USAGE if the file is neither in UTF-8 nor in UTF-16. */
@@ -29,7 +29,7 @@ export function textFromBytes(bytes: Uint8Array, path: string, traits?: TextTrai
 export async function readPassword(disk: Disk, path: string): Promise<string> {
   const password = (await readText(disk, path, {isSecret: true})).replace(/\r?\n$/, '')
   if (password !== '') return password
-  throw new CodedError('USAGE', sentence`the password file ${path} is empty`)
+  throw misuse(sentence`the password file ${path} is empty`)
 }
 
 /** Returns text in UTF-16 as UTF-8, for readers that know nothing else, and other bytes as they are. Errors: USAGE. */
@@ -42,7 +42,7 @@ export async function readBytes(disk: Disk, path: string): Promise<Uint8Array> {
   const bytes = await disk.readFile(path).catch((thrown: unknown) => {
     throw new CodedError('NOT_FOUND', sentence`cannot read ${path}: ${(thrown as Error).message}`, {cause: thrown})
   })
-  if (bytes === null) throw new CodedError('NOT_FOUND', sentence`file ${path} does not exist`)
+  if (bytes === null) throw notFound(sentence`file ${path} does not exist`)
   return bytes
 }
 
@@ -85,5 +85,5 @@ export async function contentBytes(
 export async function passphraseIn(disk: Disk, path: string): Promise<string> {
   const passphrase = (await readText(disk, path, {isSecret: true})).replace(/\r?\n$/, '')
   if (passphrase !== '') return passphrase
-  throw new CodedError('USAGE', `the passphrase file ${path} is empty`)
+  throw misuse(`the passphrase file ${path} is empty`)
 }

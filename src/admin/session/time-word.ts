@@ -1,6 +1,6 @@
 import {parseDate} from '../../entity/date.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 
 /**
  * A point in time as operators type it: `2h-ago`, `90s-ago`, `14:02` (its last occurrence), `2026-08-01`,
@@ -38,7 +38,8 @@ const sinceEpoch = (ms: number) => (ms >= 0 ? ms : null)
 export function requireTime(word: string, nowMs: number): number {
   const ms = timeNamed(word, nowMs)
   if (ms !== null) return ms
-  throw new CodedError('USAGE', sentence`${word} is not a time`, {
-    hint: sentence`examples: 2h-ago, 14:02, 2026-08-01T14:02, 2026-08-01T14:02+08:00`,
-  })
+  throw misuse(
+    sentence`${word} is not a time`,
+    sentence`examples: 2h-ago, 14:02, 2026-08-01T14:02, 2026-08-01T14:02+08:00`,
+  )
 }

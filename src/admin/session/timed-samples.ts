@@ -3,7 +3,7 @@
 import {isObject} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {notFound} from '../../errors/coded-error.js'
 import {lastSampledState, type Sample, type SampledState} from '../../meta/offline/samples.js'
 import type {Target} from './contexts/target.js'
 import {objectOrNull} from './loose-json.js'
@@ -40,7 +40,7 @@ export function sampledStateAt<S extends Sample>(
   const [first, last] = [samples[0]?.at ?? '', samples.at(-1)?.at ?? '']
   if (state !== null && timeMs <= Date.parse(last) + everyMs) return state
   const detail = sentence`the capture has no sample at or before ${new Date(timeMs).toISOString()}`
-  throw new CodedError('NOT_FOUND', detail, {hint: sentence`its samples are from ${first} to ${last}`})
+  throw notFound(detail, sentence`its samples are from ${first} to ${last}`)
 }
 
 /**

@@ -7,7 +7,7 @@ import type {ConfigKey} from '../../config/key.js'
 import {didYouMean} from '../../config/nearest.js'
 import {deadAnywhere, deadKeys, type SectionName, schema} from '../../config/schema.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {notFound} from '../../errors/coded-error.js'
 import {catalogue as checks} from '../diagnosis/diagnose.js'
 import {type Catalogue, type Message, messageText, texts} from '../messages/message.js'
 import {fieldMeanings} from './field-meanings.js'
@@ -42,9 +42,10 @@ export function explain(word: string | null, catalogue: Catalogue): Explanation[
   const found = all.filter((one) => normal(one.word) === wanted || normal(lastPart(one.word)) === wanted)
   if (found.length > 0) return found
   const names = all.flatMap(({word: one}) => [one, lastPart(one)])
-  throw new CodedError('NOT_FOUND', sentence`unknown word: ${word}`, {
-    hint: didYouMean(word, names) ?? sentence`to list all words: vearchctl explain`,
-  })
+  throw notFound(
+    sentence`unknown word: ${word}`,
+    didYouMean(word, names) ?? sentence`to list all words: vearchctl explain`,
+  )
 }
 
 function* explanations(catalogue: Catalogue): Iterable<Explanation> {

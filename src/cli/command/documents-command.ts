@@ -4,7 +4,7 @@ import type {DocumentRecord, Selection} from '../../admin/topics/documents/read-
 import type {ModelOptions} from '../../admin/topics/documents/text/model.js'
 import {spaceNamed} from '../../admin/topics/entities/space-row.js'
 import {sentence, type Text} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 import {list} from '../flags/global-flags.js'
 import {notify} from '../output/output.js'
 import type {PresentOptions} from '../output/present.js'
@@ -30,7 +30,7 @@ type SelectionFlags = {filter?: string | undefined; fields?: readonly string[] |
 /** Refuses global output flags where they look as if they chose the documents to change. Errors: USAGE. */
 export function refuseFlags(typed: ReadonlySet<string>, names: readonly ('filter' | 'limit')[]): void {
   const name = names.find((one) => typed.has(one))
-  if (name !== undefined) throw new CodedError('USAGE', sentence`--${name} does not choose what this command changes`)
+  if (name !== undefined) throw misuse(sentence`--${name} does not choose what this command changes`)
 }
 
 /** A command that works on the documents of one space. The cluster applies its `--filter` and `--limit`, not the output. */

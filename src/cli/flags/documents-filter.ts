@@ -8,7 +8,7 @@ import {didYouMean} from '../../config/nearest.js'
 import {FieldType} from '../../entity/field.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, misuse} from '../../errors/coded-error.js'
 import {type Expression, parseExpression, quotedComparison} from './expression.js'
 
 export interface DocumentFilter {
@@ -120,16 +120,18 @@ class FilterReader {
     const field = fields.find((each) => each.name === name)
     if (field === undefined) {
       const names = fields.map((each) => each.name)
-      throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no field ${name}`, {
-        hint: didYouMean(name, names) ?? sentence`its fields are ${names.join(', ')}`,
-      })
+      throw misuse(
+        sentence`${`${db}/${space}`} has no field ${name}`,
+        didYouMean(name, names) ?? sentence`its fields are ${names.join(', ')}`,
+      )
     }
     if (field.type === FieldType.vector && isNullTest) return field
     if (field.type === FieldType.vector) throw this.#wrong(sentence`${name} is a vector`)
     if (field.isIndexed) return field
-    throw new CodedError('USAGE', sentence`a filter on ${name} needs an index on it`, {
-      hint: sentence`to add one while the space is in use: vearchctl space index add ${shellWord(db)}/${shellWord(space)} ${shellWord(name)} INVERTED`,
-    })
+    throw misuse(
+      sentence`a filter on ${name} needs an index on it`,
+      sentence`to add one while the space is in use: vearchctl space index add ${shellWord(db)}/${shellWord(space)} ${shellWord(name)} INVERTED`,
+    )
   }
 
   #values(expression: Expression): unknown[] {
@@ -139,9 +141,7 @@ class FilterReader {
   }
 
   #wrong(reason: Text): CodedError {
-    return new CodedError('USAGE', sentence`--filter ${this.text}: ${reason}`, {
-      hint: sentence`example: price < 50 && tag in ["a", "b"]`,
-    })
+    return misuse(sentence`--filter ${this.text}: ${reason}`, sentence`example: price < 50 && tag in ["a", "b"]`)
   }
 }
 

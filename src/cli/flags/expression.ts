@@ -15,7 +15,7 @@
  * null.
  */
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, misuse} from '../../errors/coded-error.js'
 
 export type Expression =
   | {readonly type: 'literal'; readonly value: string | number | bigint | boolean | null}
@@ -172,7 +172,7 @@ function matches(value: unknown, pattern: unknown): boolean {
   try {
     return value !== null && value !== undefined && new RegExp(String(pattern), 'u').test(String(value))
   } catch (thrown) {
-    throw new CodedError('USAGE', (thrown as Error).message)
+    throw misuse((thrown as Error).message)
   }
 }
 
@@ -298,9 +298,7 @@ class Parser {
   }
 
   #wrong(at: number, reason: string): CodedError {
-    return new CodedError('USAGE', `${this.text}: ${reason} (at character ${at + 1})`, {
-      hint: sentence`example: state != "ok" && 3 in replicas`,
-    })
+    return misuse(`${this.text}: ${reason} (at character ${at + 1})`, sentence`example: state != "ok" && 3 in replicas`)
   }
 }
 

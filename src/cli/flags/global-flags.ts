@@ -2,7 +2,7 @@
 
 import {timeNamed} from '../../admin/session/time-word.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 import {boolean, custom, integer, string} from '../parameters/flags.js'
 import {duration} from './value-flags.js'
 
@@ -24,9 +24,10 @@ const partsOf = (text: string) => text.split(',').filter((part) => part !== '')
 const endpoints = custom<string[]>({
   parse: async (text) => {
     if (!text.includes('@')) return partsOf(text)
-    throw new CodedError('USAGE', sentence`an endpoint must not contain a user or a password`, {
-      hint: sentence`write host:port, and use --user and --password-file, or --etcd-user and --etcd-password-file`,
-    })
+    throw misuse(
+      sentence`an endpoint must not contain a user or a password`,
+      sentence`write host:port, and use --user and --password-file, or --etcd-user and --etcd-password-file`,
+    )
   },
   helpValue: 'A,B',
 })
@@ -37,9 +38,10 @@ const pointInTime = custom<string>({
   parse: async (text) => {
     // Only the form is checked here, so any recent time can stand for now.
     if (/^[1-9]\d{0,15}$/.test(text) || timeNamed(text, Date.UTC(2030, 0)) !== null) return text
-    throw new CodedError('USAGE', sentence`--at ${text} is neither a revision nor a time`, {
-      hint: sentence`examples: 88, 2h-ago, 14:02, 2026-08-01T14:02`,
-    })
+    throw misuse(
+      sentence`--at ${text} is neither a revision nor a time`,
+      sentence`examples: 88, 2h-ago, 14:02, 2026-08-01T14:02`,
+    )
   },
 })
 
@@ -67,7 +69,7 @@ export function outputFlag<Report extends string>(reports: readonly Report[]) {
       const [, name = '', path = ''] = /^([^=]*)=?(.*)$/s.exec(text) ?? []
       const known = outputFormats.find((each) => each === name)
       if (known !== undefined && (path !== '') === (known === 'jsonpath')) return {format: known, path, report: null}
-      throw new CodedError('USAGE', sentence`--output ${text} is not a format`, {hint: sentence`one of ${names}`})
+      throw misuse(sentence`--output ${text} is not a format`, sentence`one of ${names}`)
     },
   })({...output, char: 'o', env: 'VEARCHCTL_OUTPUT', description: names})
 }

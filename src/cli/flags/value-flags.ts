@@ -1,7 +1,7 @@
 /** Flags and words whose text is parsed into a value: durations, sizes, ports, nodes and ids. */
 
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 import {custom, integer} from '../parameters/flags.js'
 import {integerIn} from '../parameters/integer-text.js'
 
@@ -20,9 +20,7 @@ export const duration = custom<number>({
   parse: async (text, _context, {name}) => {
     const ms = parseDurationMs(text)
     if (ms !== null && ms > 0) return ms
-    throw new CodedError('USAGE', sentence`--${name} ${text} is not a duration`, {
-      hint: sentence`examples: 500ms, 10s, 2m`,
-    })
+    throw misuse(sentence`--${name} ${text} is not a duration`, sentence`examples: 500ms, 10s, 2m`)
   },
 })
 
@@ -34,9 +32,7 @@ export const byteSize = custom<number>({
   parse: async (written, _context, {name}) => {
     const [, digits, prefix = ''] = /^([1-9]\d{0,9})\s*([KMG]?)B?$/i.exec(written) ?? []
     if (digits !== undefined) return Number(digits) * (unitBytes[prefix.toUpperCase()] ?? 1)
-    throw new CodedError('USAGE', sentence`--${name} ${written} is not a size`, {
-      hint: sentence`examples: 500KB, 20MB, 1GB`,
-    })
+    throw misuse(sentence`--${name} ${written} is not a size`, sentence`examples: 500KB, 20MB, 1GB`)
   },
 })
 
@@ -59,6 +55,6 @@ export function idOrName(text: string, parameter: string): number | string {
 export function wordIds(words: readonly string[]): number[] {
   return words.map((word) => {
     if (/^[1-9]\d{0,15}$/.test(word)) return Number(word)
-    throw new CodedError('USAGE', sentence`${word} is not an id`, {hint: sentence`examples: 3 4 7`})
+    throw misuse(sentence`${word} is not an id`, sentence`examples: 3 4 7`)
   })
 }

@@ -3,7 +3,7 @@ import {readBytes, textFromBytes} from '../../admin/session/text-file.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {readToEnd} from '../../env/read-to-end.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 
 /** A larger file cannot be a metadata record: etcd accepts 1.5 MB, and a space with very many fields has a tenth of that. */
 const bytesMax = 16 * 1024 * 1024
@@ -41,10 +41,8 @@ function isText(bytes: Buffer): boolean {
 
 async function allOfStdin(): Promise<Buffer> {
   if (process.stdin.isTTY)
-    throw new CodedError('USAGE', sentence`the value is missing`, {
-      hint: 'pass it as an argument, as @FILE or through a pipe',
-    })
-  const tooLarge = () => new CodedError('USAGE', `the piped input has more than ${bytesMax} bytes`)
+    throw misuse(sentence`the value is missing`, 'pass it as an argument, as @FILE or through a pipe')
+  const tooLarge = () => misuse(`the piped input has more than ${bytesMax} bytes`)
   return readToEnd(process.stdin, bytesMax, tooLarge)
 }
 

@@ -5,7 +5,7 @@ import {sentence, type Text} from '../../entity/sentence.js'
 import {systemDisk} from '../../env/disk.js'
 import {writePrivately} from '../../env/files/private-file.js'
 import {childEnvironment} from '../../env/process/child-environment.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, misuse} from '../../errors/coded-error.js'
 
 /** Opens a file in the user's editor and waits until the editor exits. Errors: USAGE, UNCONFIRMED. */
 export async function editFile(path: string, environment: NodeJS.ProcessEnv): Promise<void> {
@@ -19,7 +19,7 @@ export async function editFile(path: string, environment: NodeJS.ProcessEnv): Pr
 function editorOf({VISUAL, EDITOR}: NodeJS.ProcessEnv, hint: Text): string {
   const editor = VISUAL || EDITOR
   if (editor) return editor
-  throw new CodedError('USAGE', sentence`no editor is set`, {hint})
+  throw misuse(sentence`no editor is set`, hint)
 }
 
 /** Lets the user edit a text in the file at `path`. Only the owner can read the file, and the caller has to delete it. */

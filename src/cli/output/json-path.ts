@@ -3,7 +3,7 @@
  * The path may be in braces, as for kubectl.
  */
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 import {evaluate, isTrue, parseExpression} from '../flags/expression.js'
 
 type Selector = (value: unknown) => readonly unknown[]
@@ -26,9 +26,7 @@ function selectors(path: string): Selector[] {
     stepPattern.lastIndex = at
     const groups = filter === null ? stepPattern.exec(text)?.groups : undefined
     if (filter === null && groups === undefined) {
-      throw new CodedError('USAGE', `jsonpath ${path}: unexpected ${text.slice(at)}`, {
-        hint: sentence`examples: [*].id, [?(state != "ok")].id`,
-      })
+      throw misuse(`jsonpath ${path}: unexpected ${text.slice(at)}`, sentence`examples: [*].id, [?(state != "ok")].id`)
     }
     found.push(filter === null ? selectorOf(groups ?? {}) : whereTrue(filter.expression))
     at = filter === null ? stepPattern.lastIndex : filter.end

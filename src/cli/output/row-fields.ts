@@ -6,7 +6,7 @@
 import {didYouMean} from '../../config/nearest.js'
 import {ownField} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, misuse} from '../../errors/coded-error.js'
 import {
   type Expression,
   evaluate,
@@ -46,9 +46,7 @@ export function filterRows<Row>(rows: readonly Row[], view: View<Row>, text: str
 export function sortRows<Row>(rows: readonly Row[], view: View<Row>, order: string): Row[] {
   const [name = '', direction = 'asc'] = order.split(':')
   if (direction !== 'asc' && direction !== 'desc') {
-    throw new CodedError('USAGE', `--sort ${order}: the direction must be asc or desc`, {
-      hint: sentence`example: ${name}:desc`,
-    })
+    throw misuse(`--sort ${order}: the direction must be asc or desc`, sentence`example: ${name}:desc`)
   }
   const [, column] = columnNamed(name, rows, view)
   const sign = direction === 'desc' ? -1 : 1
@@ -79,16 +77,14 @@ function requireNames<Row>(expression: Expression, rows: readonly Row[], {column
     if (Object.hasOwn(columns, name.toLowerCase())) continue
     if (rows.some((row) => ownValue(row, name) !== undefined)) continue
     const quoted = quotedComparison(expression, name)
-    if (quoted !== null)
-      throw new CodedError('USAGE', sentence`column ${name} does not exist`, {
-        hint: sentence`a text needs quotes: ${quoted}`,
-      })
+    if (quoted !== null) throw misuse(sentence`column ${name} does not exist`, sentence`a text needs quotes: ${quoted}`)
     throw noColumn(name, [...new Set([...Object.keys(columns), ...Object.keys(Object(rows[0]))])])
   }
 }
 
 function noColumn(name: string, names: readonly string[]): CodedError {
-  return new CodedError('USAGE', sentence`column ${name} does not exist`, {
-    hint: didYouMean(name, names) ?? sentence`available: ${names.join(', ')}`,
-  })
+  return misuse(
+    sentence`column ${name} does not exist`,
+    didYouMean(name, names) ?? sentence`available: ${names.join(', ')}`,
+  )
 }

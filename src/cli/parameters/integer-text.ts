@@ -1,5 +1,5 @@
 import {sentence, type Text} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 
 export interface Bounds {
   readonly min?: number
@@ -21,5 +21,5 @@ export function integerIn(text: string, parameter: string, bounds: Bounds): numb
 }
 
 function refuse(reason: Text): never {
-  throw new CodedError('USAGE', reason)
+  throw misuse(reason)
 }

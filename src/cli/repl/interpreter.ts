@@ -10,7 +10,7 @@
  */
 
 import type {Clock} from '../../env/clock.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
 import {understand} from '../command-line.js'
 import type {CommandSet} from '../command-set.js'
@@ -64,7 +64,7 @@ export class Interpreter {
         case 'nothing':
           return exitCode.ok
         case 'incomplete':
-          throw new CodedError('USAGE', 'the line is incomplete')
+          throw misuse('the line is incomplete')
         case 'set':
           this.stopsAtErrors = line.stopsAtErrors
           return exitCode.ok
@@ -138,8 +138,7 @@ export class Interpreter {
   async #pass(from: ShownResult, {name, stages}: Pipeline): Promise<number> {
     let shown: ShownResult | null = from
     for (const stage of stages) {
-      if (shown === null)
-        throw new CodedError('USAGE', `| ${stage} gets no input, because the stage before it writes elsewhere`)
+      if (shown === null) throw misuse(`| ${stage} gets no input, because the stage before it writes elsewhere`)
       shown = await runStage(stage, shown, this.variables)
     }
     if (shown === null) return exitOf(from.result)

@@ -10,7 +10,7 @@
  * Expressions are those of `flags/expression.ts`. Bars and brackets within quotes, and `||`, do not end an expression.
  */
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 
 export type ReplLine =
   | {readonly type: 'nothing'}
@@ -46,10 +46,10 @@ export function parseLine(text: string): ReplLine {
   if (/^for\s/.test(line)) return parseLoop(line, bare)
   const parts = segments(line, bare).map((part) => part.trim())
   if (parts.length > 1 && parts.at(-1) === '') return {type: 'incomplete'}
-  if (parts.includes('')) throw new CodedError('USAGE', 'a command is missing before |')
+  if (parts.includes('')) throw misuse('a command is missing before |')
   const [first = '', ...stages] = parts
   const [name, source] = [assignedName(first), first.replace(assignment, '')]
-  if (source === '') throw new CodedError('USAGE', `$${name} = needs a value`)
+  if (source === '') throw misuse(`$${name} = needs a value`)
   return {type: 'pipeline', name, source, isValue: source.startsWith('$'), stages}
 }
 
@@ -96,7 +96,7 @@ function parseLoop(line: string, bare: ReadonlySet<number>): ReplLine {
   const from = line.length - items.length
   const colon = [...bare].find((at) => at > from && /^\s:\s+\S/.test(line.slice(at - 1)))
   if (head === '' || colon === undefined)
-    throw new CodedError('USAGE', 'invalid loop', {hint: sentence`example: for p in $_ : partitions show $p`})
+    throw misuse('invalid loop', sentence`example: for p in $_ : partitions show $p`)
   return {type: 'loop', name, items: line.slice(from, colon).trim(), body: line.slice(colon + 1).trim()}
 }
 
@@ -153,7 +153,7 @@ export function splitWords(text: string, expand: Expand): string[] {
     const {found, end} = isAlone ? {found: expand(alone), end: at + alone.length} : wordAt(text, at, expand)
     const flag = /^"?\$/.test(text.slice(at)) ? found.find((word) => /^-\D/.test(word)) : undefined
     if (flag !== undefined && !words.includes('--'))
-      throw new CodedError('USAGE', sentence`the value ${flag} would be taken for a flag; write -- before the variable`)
+      throw misuse(sentence`the value ${flag} would be taken for a flag; write -- before the variable`)
     words.push(...found)
     at = end
   }
@@ -188,5 +188,5 @@ function onlyValue(named: string, expand: Expand): string {
   const [value, ...more] = expand(named)
   if (value !== undefined && more.length === 0) return value
   const reason = `${named} has ${value === undefined ? 'no' : 'several'} values, but exactly one is needed inside a word`
-  throw new CodedError('USAGE', reason, {hint: `use a loop: for v in ${named} : …`})
+  throw misuse(reason, `use a loop: for v in ${named} : …`)
 }

@@ -15,7 +15,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Timer} from '../../env/clock.js'
 import type {Env} from '../../env/env.js'
 import {appendPrivately} from '../../env/files/private-file.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, misuse} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
 import type {Completable, ValuesOf} from '../completion/completer.js'
 import {localValues} from '../completion/local-values.js'
@@ -56,8 +56,7 @@ type Done = (error: Error | null, result: undefined) => void
 
 /** Starts the prompt on a terminal; other input runs as a script. Errors: USAGE within the REPL. */
 export async function startRepl(options: ReplOptions): Promise<Result<unknown>> {
-  if (currentHost.getStore() instanceof ReplHost)
-    throw new CodedError('USAGE', 'the interactive prompt is already running')
+  if (currentHost.getStore() instanceof ReplHost) throw misuse('the interactive prompt is already running')
   if (options.lines !== null || !isInteractive()) {
     return runScript(options.lines ?? stdinLines(), {...options, interrupt: options.interrupt(), stopsAtErrors: true})
   }

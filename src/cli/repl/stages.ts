@@ -10,7 +10,7 @@ import {groupBy} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
 import {writePrivately} from '../../env/files/private-file.js'
 import {childEnvironment} from '../../env/process/child-environment.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, misuse} from '../../errors/coded-error.js'
 import {jsonText, notify} from '../output/output.js'
 import {resultText} from '../output/present.js'
 import {cellText} from '../output/render.js'
@@ -61,7 +61,7 @@ export const stages: Readonly<Record<string, Stage>> = {
     usage: 'limit N',
     does: 'keep the first N rows',
     run: (shown, text) => {
-      if (!/^\d+$/.test(text)) throw new CodedError('USAGE', `limit ${text} is not a number`)
+      if (!/^\d+$/.test(text)) throw misuse(`limit ${text} is not a number`)
       return withRows(shown, shown.result.rows.slice(0, Number(text)))
     },
   },
@@ -102,7 +102,7 @@ export const stages: Readonly<Record<string, Stage>> = {
     usage: '> FILE',
     does: 'write to a file that only you can read; its extension sets the format: .json .jsonl .yaml .csv .tsv',
     run: async (shown, path) => {
-      if (path === '') throw new CodedError('USAGE', '> needs a file name')
+      if (path === '') throw misuse('> needs a file name')
       const format = formats.find((each) => path.endsWith(`.${each}`)) ?? shown.options.format
       const options = {...shown.options, format, truncate: false, color: 'never'} as const
       await writePrivately(path, await resultText(shown.result, options))
@@ -126,12 +126,12 @@ export async function runStage(text: string, shown: ShownResult, variables: Vari
   const stage = Object.hasOwn(stages, name) ? stages[name] : undefined
   if (stage !== undefined) return stage.run(shown, unquoted(rest), variables)
   const nearest = nearestName(name, Object.keys(stages))
-  throw new CodedError('USAGE', sentence`| ${name} does not exist`, {
-    hint:
-      nearest === null
-        ? sentence`available: | ${Object.keys(stages).join(' | ')}; to pipe to the program ${name}: | !${name}`
-        : `did you mean | ${nearest}?`,
-  })
+  throw misuse(
+    sentence`| ${name} does not exist`,
+    nearest === null
+      ? sentence`available: | ${Object.keys(stages).join(' | ')}; to pipe to the program ${name}: | !${name}`
+      : `did you mean | ${nearest}?`,
+  )
 }
 
 /** Searches the lines of a result that is a text, such as a template, and otherwise the values of all columns. */
@@ -139,11 +139,9 @@ function grep(shown: ShownResult, written: string): ShownResult {
   const [, switches = '', pattern = ''] = /^((?:-\w+\s+)*)(.*)$/s.exec(written) ?? []
   const [, unknown] = /-\w*?([^ivEFn\s-])/.exec(switches) ?? []
   if (unknown !== undefined) {
-    throw new CodedError('USAGE', sentence`| grep has no -${unknown}`, {
-      hint: sentence`to pipe to the program grep: | !grep`,
-    })
+    throw misuse(sentence`| grep has no -${unknown}`, sentence`to pipe to the program grep: | !grep`)
   }
-  if (pattern === '') throw new CodedError('USAGE', sentence`| grep needs a text`)
+  if (pattern === '') throw misuse(sentence`| grep needs a text`)
   const isFound = matcher(switches === '' ? pattern : unquoted(pattern), switches)
   const {rows, view, text} = shown.result
   if (text !== undefined && /^(?:table|wide)$/.test(shown.options.format)) {
@@ -213,5 +211,5 @@ async function pipeToProgram(command: string, input: string): Promise<void> {
   child.stdin.on('error', () => {})
   child.stdin.end(input)
   const [code] = await once(child, 'close')
-  if (code !== 0) throw new CodedError('USAGE', `${command} exited with code ${code}`)
+  if (code !== 0) throw misuse(`${command} exited with code ${code}`)
 }

@@ -7,7 +7,7 @@
 
 import {nearestName} from '../../config/nearest.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, misuse} from '../../errors/coded-error.js'
 import {evaluate, parseExpression} from '../flags/expression.js'
 import type {ShownResult} from './repl-host.js'
 import {resultOf, valueText} from './rows-view.js'
@@ -36,7 +36,7 @@ export class Variables {
 
   /** Errors: USAGE for a name that is reserved for results. */
   set(name: string, shown: ShownResult): void {
-    if (/^(?:_|\d+)$/.test(name)) throw new CodedError('USAGE', `$${name} is reserved for recent results`)
+    if (/^(?:_|\d+)$/.test(name)) throw misuse(`$${name} is reserved for recent results`)
     this.#named.set(name, shown)
   }
 
@@ -73,9 +73,7 @@ export class Variables {
     const expression = parseExpression(text)
     const rows = (name: string) => {
       if (!name.startsWith('$'))
-        throw new CodedError('USAGE', `${name} is not a value`, {
-          hint: sentence`write "${name}" for a text, or ${`$${name}`} for a variable`,
-        })
+        throw misuse(`${name} is not a value`, sentence`write "${name}" for a text, or ${`$${name}`} for a variable`)
       return this.get(name.slice(1)).result.rows
     }
     if (expression.type !== 'path') return evaluate(expression, rows)

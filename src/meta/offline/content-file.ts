@@ -1,6 +1,6 @@
 /** Reads a file of metadata: an etcd database or a backup of vearchctl. Its first bytes show which one it is. */
 import {Buffer} from 'node:buffer'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, misuse, notFound} from '../../errors/coded-error.js'
 import type {MetaContent} from '../reading.js'
 import {readEtcdSnapshot} from './etcd-snapshot.js'
 import {backupFormat, readMetaBackup} from './meta-backup.js'
@@ -37,9 +37,7 @@ export function clustersIn({kvs}: MetaContent): string[] {
 export function onlyCluster(content: MetaContent, path: string): string {
   const clusters = clustersIn(content)
   const [name, ...others] = clusters
-  if (name === undefined) throw new CodedError('NOT_FOUND', `${path} contains no metadata of a cluster`)
+  if (name === undefined) throw notFound(`${path} contains no metadata of a cluster`)
   if (others.length === 0) return name
-  throw new CodedError('USAGE', `${path} contains the metadata of several clusters`, {
-    hint: `choose one with --cluster: ${clusters.join(', ')}`,
-  })
+  throw misuse(`${path} contains the metadata of several clusters`, `choose one with --cluster: ${clusters.join(', ')}`)
 }

@@ -7,7 +7,7 @@
  */
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, notFound} from '../../errors/coded-error.js'
 import {keyValueIn, MessageFault} from '../protobuf.js'
 import type {MetaContent} from '../reading.js'
 import type {KeyValue} from '../store.js'
@@ -43,7 +43,7 @@ export function readEtcdSnapshot(bytes: Uint8Array, revision: number | null): Me
     else live.set(kv.key, kv)
   }
   if (revision !== null && revision > last)
-    throw new CodedError('NOT_FOUND', `revision ${revision} is too new: the file ends at revision ${last}`)
+    throw notFound(`revision ${revision} is too new: the file ends at revision ${last}`)
   return sorted(live, last)
 }
 

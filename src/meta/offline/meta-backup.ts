@@ -7,7 +7,7 @@
 import {Buffer} from 'node:buffer'
 import {createHash, type Hash} from 'node:crypto'
 import {isObject, jsonOrNull, stringifyJson} from '../../entity/json.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, notFound} from '../../errors/coded-error.js'
 import type {MetaContent, MetaReading} from '../reading.js'
 import {type KeyValue, leaseId} from '../store.js'
 import {lastSampledState, type Parts, type Sample} from './samples.js'
@@ -63,10 +63,7 @@ export function readMetaBackup(bytes: Uint8Array, revision: number | null = null
   if (sampled !== null && revision < content.revision) {
     return {revision: sampled.revision, kvs: keyValuesIn(sampled.parts)}
   }
-  throw new CodedError(
-    'NOT_FOUND',
-    `this backup does not contain revision ${revision}, only revision ${content.revision}`,
-  )
+  throw notFound(`this backup does not contain revision ${revision}, only revision ${content.revision}`)
 }
 
 function samplesIn({capture}: Readonly<Record<string, unknown>>): readonly Sample[] {

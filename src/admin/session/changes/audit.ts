@@ -6,7 +6,7 @@
  */
 import {sentence} from '../../../entity/sentence.js'
 import type {Disk} from '../../../env/disk.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import type {Listing} from '../listing.js'
 import {type FieldChange, recordChanges} from './field-change.js'
@@ -34,9 +34,7 @@ export interface AuditedField extends FieldChange {
 export async function showAudit(journal: Journal, disk: Disk, keys: Keys, txn: string): Promise<Listing<AuditedField>> {
   const change = (await journal.changes(disk)).find(({begun}) => begun.txn === txn)
   if (change === undefined) {
-    throw new CodedError('NOT_FOUND', sentence`change ${txn} does not exist in ${journal.path}`, {
-      hint: 'vearchctl audit list',
-    })
+    throw notFound(sentence`change ${txn} does not exist in ${journal.path}`, 'vearchctl audit list')
   }
   const {changes, request = null} = change.begun
   const rows = changes.flatMap(({key, before, after}) =>

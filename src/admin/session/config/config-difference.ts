@@ -9,7 +9,7 @@ import {nodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Server} from '../../../entity/server.js'
 import type {Env} from '../../../env/env.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {Listing} from '../listing.js'
 import type {Session} from '../session.js'
@@ -56,7 +56,7 @@ async function valuesOf({env, session}: ConfigSources, named: string): Promise<R
 async function valuesOfServer(session: Session, id: number): Promise<readonly ValueInForce[]> {
   const meta = await session.reading()
   const record = await meta.get(meta.keys.server(nodeId(id)))
-  if (record === null) throw new CodedError('NOT_FOUND', sentence`node ${id} is down`, {hint: 'vearchctl node list'})
+  if (record === null) throw notFound(sentence`node ${id} is down`, 'vearchctl node list')
   const {ip: host, rpc_port: port} = decodeRecord<Server>(record.value)
   const answer = await (await session.nodes()).ask({id: nodeId(id), host, port}, 'configuration', {})
   if (!answer.answered) throw answer.error

@@ -4,7 +4,7 @@ import {nearestName} from '../../../config/nearest.js'
 import {schema} from '../../../config/schema.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
 import {readConfig} from './read-config.js'
 
@@ -26,7 +26,7 @@ export async function showConfig(env: Env, path: string | null, part: string | n
   if (part !== null && !known.some((key) => isBelow(key, unnumbered(part)))) {
     const nearest = known.find((key) => key.endsWith(`.${part}`)) ?? nearestName(part, known)
     const hint = nearest === null ? 'vearchctl config show' : sentence`did you mean ${nearest}?`
-    throw new CodedError('NOT_FOUND', sentence`${part} is no table or key of the configuration`, {hint})
+    throw notFound(sentence`${part} is no table or key of the configuration`, hint)
   }
   const rows = loaded.values
     .filter(({key}) => isAsked(key))

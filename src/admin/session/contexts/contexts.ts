@@ -13,7 +13,7 @@ import {type Context, contextFiles} from '../../../config/context.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Disk} from '../../../env/disk.js'
 import {writePrivately} from '../../../env/files/private-file.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {notFound, refused} from '../../../errors/coded-error.js'
 import {stateDirectory} from '../changes/journal.js'
 import type {Listing} from '../listing.js'
 import {objectOrNull} from '../loose-json.js'
@@ -87,8 +87,7 @@ export class Contexts {
   async show(name: string | null): Promise<Listing<ContextField>> {
     const [all, inUse] = await Promise.all([this.all(), this.inUse()])
     const wanted = name ?? inUse
-    if (wanted === null)
-      throw new CodedError('NOT_FOUND', sentence`no context is selected`, {hint: 'vearchctl context use NAME'})
+    if (wanted === null) throw notFound(sentence`no context is selected`, 'vearchctl context use NAME')
     const rows = Object.entries({name: wanted, ...requireContext(all, wanted)}).map(([key, value]) => ({key, value}))
     return {rows, source: this.path, warnings: []}
   }
@@ -97,7 +96,7 @@ export class Contexts {
   async use(asked: string): Promise<string> {
     const {current, previous} = await this.#choice()
     const name = asked === '-' ? previous : asked
-    if (name === null) throw new CodedError('NOT_FOUND', sentence`there is no previous context`)
+    if (name === null) throw notFound(sentence`there is no previous context`)
     requireContext(await this.all(), name)
     await this.#choose({current: name, previous: name === current ? previous : current})
     return name

@@ -10,7 +10,7 @@
 import type {Context} from '../../../config/context.js'
 import {didYouMean} from '../../../config/nearest.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 
 /** A field is null if no source sets it. */
 export interface Target {
@@ -131,7 +131,8 @@ function definedFields(fields: TargetFields): Partial<Target> & {isReadOnly?: bo
 export function requireContext<T>(contexts: ReadonlyMap<string, T>, name: string): T {
   const context = contexts.get(name)
   if (context !== undefined) return context
-  throw new CodedError('NOT_FOUND', sentence`context ${name} does not exist`, {
-    hint: didYouMean(name, [...contexts.keys()]) ?? 'vearchctl context list',
-  })
+  throw notFound(
+    sentence`context ${name} does not exist`,
+    didYouMean(name, [...contexts.keys()]) ?? 'vearchctl context list',
+  )
 }

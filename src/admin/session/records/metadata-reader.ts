@@ -1,7 +1,7 @@
 /** Sorts the records of a cluster into `Metadata`. */
 
 import type {RollingRestart} from '../../../entity/routine.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {lastIdIn} from '../../../meta/sequence.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -129,7 +129,5 @@ export function asWritten(key: string, value: Uint8Array): KeyValue {
 /** Errors: USAGE if the key does not belong to the cluster. */
 export function requireOwnKey(keys: Keys, key: string): void {
   if (key.startsWith(keys.all) && key.length > keys.all.length) return
-  throw new CodedError('USAGE', `${key} is not a key of cluster ${keys.cluster}`, {
-    hint: `its keys start with ${keys.all}`,
-  })
+  throw misuse(`${key} is not a key of cluster ${keys.cluster}`, `its keys start with ${keys.all}`)
 }

@@ -7,7 +7,7 @@
 import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -53,7 +53,5 @@ export function named<Row>(
   const found = rows.find(isIt)
   if (found !== undefined) return found
   const [topic] = what.split(' ')
-  throw new CodedError('NOT_FOUND', sentence`${what} does not exist (${sourceOf(meta)})`, {
-    hint: `vearchctl ${topic} list`,
-  })
+  throw notFound(sentence`${what} does not exist (${sourceOf(meta)})`, `vearchctl ${topic} list`)
 }

@@ -9,7 +9,7 @@
  * A bundle made by a capture (`capture/`) also holds earlier snapshots, which `--at` selects.
  */
 import type {Disk} from '../../../env/disk.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import {backupLines, keyValuesIn, readMetaBackup} from '../../../meta/offline/meta-backup.js'
 import {lastSampledState} from '../../../meta/offline/samples.js'
@@ -56,7 +56,7 @@ export async function bundledSnapshot({env, target}: Session, path: string): Pro
   const isLast = target.atTime === null && (target.at === null || target.at === now.revision)
   if (isLast) return snapshotIn(header, {...header, ...now}, {path, target})
   if (header.capture === undefined || Number(target.at) > now.revision)
-    throw new CodedError('NOT_FOUND', `${path} contains only revision ${now.revision}`)
+    throw notFound(`${path} contains only revision ${now.revision}`)
   return snapshotIn(header, capturedState(header.capture, target, env.clock.wallMs()), {path, target})
 }
 
@@ -72,7 +72,7 @@ function capturedState(captured: Captured, {at, atTime}: Target, nowMs: number):
     atTime === null
       ? lastSampledState(captured.samples, ({revision}) => Number(revision) <= Number(at))
       : sampledStateAt(captured, atTime, nowMs)
-  if (state === null) throw new CodedError('NOT_FOUND', `the capture started after revision ${at}`)
+  if (state === null) throw notFound(`the capture started after revision ${at}`)
   const {sample, parts, revision} = state
   return {bundle: bundledIn(state), revision, kvs: keyValuesIn(parts), seenAt: sample.at}
 }

@@ -14,7 +14,7 @@ import type {ObjectStore} from '../../../backup/object-calls.js'
 import {readVearchBackup, type VearchBackup, vearchFileFault} from '../../../backup/vearch-backup.js'
 import type {SpaceBackup} from '../../../entity/backup.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError, isError, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError, misuse, notFound, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import type {Product} from '../../session/product/product.js'
 
@@ -70,7 +70,7 @@ export interface BackupVerdict {
 export function wantedBackups(name: string | undefined): Pick<WantedBackups, 'db' | 'space'> {
   const [db = null, space = null, ...rest] = (name ?? '').split('/').map((part) => (part === '' ? null : part))
   if (rest.length === 0 && (space === null || db !== null)) return {db, space}
-  throw new CodedError('USAGE', sentence`${name} is not a space name`, {hint: sentence`write DB/SPACE`})
+  throw misuse(sentence`${name} is not a space name`, sentence`write DB/SPACE`)
 }
 
 /** The newest backup of each space comes last. Backups that were not completed are left out. */
@@ -233,7 +233,7 @@ export async function verifyBackups(
     }
     if (rows.length === before) rows.push({...named, partition: null, file: null, verdict: 'whole', error: null})
   }
-  if (rows.length === 0) throw warnings[0] ? new CodedError('NOT_FOUND', warnings[0]) : noBackups(store, wanted)
+  if (rows.length === 0) throw warnings[0] ? notFound(warnings[0]) : noBackups(store, wanted)
   for (const name of wanted.version === null ? new Map(names.map((one) => [versionsOf(one), one])).values() : []) {
     rows.push(...(await verifyLog(store, name, signal)))
   }
@@ -266,7 +266,7 @@ async function namesOf(store: ObjectStore, wanted: WantedBackups): Promise<Backu
 export function noBackups(store: ObjectStore, {cluster, db, space, version}: WantedBackups): CodedError {
   const what = [cluster, db, space, version].filter((part) => part !== null).join('/')
   const text = what === '' ? sentence`no backup in ${store.place}` : sentence`no backup of ${what} in ${store.place}`
-  return new CodedError('NOT_FOUND', text, {hint: sentence`to see what is there: vearchctl backup list --from …`})
+  return notFound(text, sentence`to see what is there: vearchctl backup list --from …`)
 }
 
 function timeOf(ms: number): string {

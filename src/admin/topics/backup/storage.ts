@@ -11,7 +11,7 @@ import {isPlainPath, parseEndpoint, regionOf, storageAddress} from '../../../bac
 import type {BackupStorage} from '../../../entity/backup.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import {readText} from '../../session/text-file.js'
 
 /** The flags beside the one that names the storage. */
@@ -63,26 +63,23 @@ async function storageAt(
   if (!/^(\w+:\/\/|s3:)/i.test(place)) return {kind: 'directory', path: resolve(place)}
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)\/?(.*?)\/*$/.exec(place) ?? []
   if (bucket === undefined || !isPlainPath({bucket, prefix})) {
-    throw new CodedError('USAGE', sentence`${place} is not a storage`, {
-      hint: sentence`examples: /mnt/backups, s3://BUCKET/PREFIX`,
-    })
+    throw misuse(sentence`${place} is not a storage`, sentence`examples: /mnt/backups, s3://BUCKET/PREFIX`)
   }
   const url = endpoint ?? (variables.AWS_ENDPOINT_URL_S3 || variables.AWS_ENDPOINT_URL || 'https://s3.amazonaws.com')
   const server = parseEndpoint(url)
   if (server === null) {
     const hint = sentence`write it as http://HOST:PORT or https://HOST, without a path or a password`
-    throw new CodedError('USAGE', sentence`--endpoint ${url.replace(/^(\w+:\/\/)?.*@/s, '$1…@')} is not an address`, {
-      hint,
-    })
+    throw misuse(sentence`--endpoint ${url.replace(/^(\w+:\/\/)?.*@/s, '$1…@')} is not an address`, hint)
   }
   const keys =
     credentials === undefined
       ? credentialsInVariables(variables)
       : credentialsInText(await readText(disk, credentials, {isSecret: true}))
   if (keys === null && credentials !== undefined) {
-    throw new CodedError('USAGE', sentence`there are no credentials for ${place}`, {
-      hint: sentence`set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file with --credentials`,
-    })
+    throw misuse(
+      sentence`there are no credentials for ${place}`,
+      sentence`set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a file with --credentials`,
+    )
   }
   return {
     ...{kind: 's3', endpoint: server.host, isSecure: server.scheme !== 'http', bucket, prefix, isVirtualHosted},

@@ -6,7 +6,7 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
 import {type LogFilter, type LogLine, matchesLogFilter} from '../../../env/process/log-lines.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, notFound} from '../../../errors/coded-error.js'
 import type {Session} from '../../session/session.js'
 import {settled} from '../../snapshot/answer.js'
 import {bundleHeader} from '../../snapshot/bundle/bundle.js'
@@ -46,14 +46,12 @@ export async function bundledLogs(
 ): Promise<LogSource[]> {
   const logs = (await bundleHeader(env.disk, path, target))?.bundle.logs
   if (logs === undefined) {
-    throw new CodedError('NOT_FOUND', `${path} contains no logs`, {
-      hint: sentence`make one without --no-logs: vearchctl debug bundle`,
-    })
+    throw notFound(`${path} contains no logs`, sentence`make one without --no-logs: vearchctl debug bundle`)
   }
   const byNode = new Map<number, StoredAnswer<readonly LogLine[]>>(logs)
   return (ids.length === 0 ? [...byNode.keys()] : ids).map((id) => {
     const answer = byNode.get(id)
-    if (answer === undefined) throw new CodedError('NOT_FOUND', `${path} contains no logs of node ${id}`)
+    if (answer === undefined) throw notFound(`${path} contains no logs of node ${id}`)
     const read: LogSource['read'] = async (position) => {
       if (!answer.told)
         throw new CodedError('SERVICE_UNAVAILABLE', `its logs could not be fetched: ${answer.silence.detail}`)

@@ -6,7 +6,7 @@
 import {FieldType} from '../../../entity/field.js'
 import {isObject, ownField} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {type CodedError, misuse} from '../../../errors/coded-error.js'
 import type {FileFormat, Row} from '../../../formats/row-source.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
 import type {ImportOptions} from './import-options.js'
@@ -40,20 +40,22 @@ export function matchColumns(
   for (const [name, column] of map) {
     const use = useOf(name, fields)
     if (use === null) {
-      throw new CodedError('USAGE', sentence`--map: ${`${schema.db}/${schema.space}`} has no field ${name}`, {
-        hint: sentence`its fields are ${['_id', ...schema.fields.map((field) => field.name)].join(', ')}`,
-      })
+      throw misuse(
+        sentence`--map: ${`${schema.db}/${schema.space}`} has no field ${name}`,
+        sentence`its fields are ${['_id', ...schema.fields.map((field) => field.name)].join(', ')}`,
+      )
     }
     if (columns.length > 0 && !columns.includes(column) && numbered(kept, column) === null) {
-      throw new CodedError('USAGE', sentence`--map: there is no column ${column}`, {
-        hint: sentence`the columns are ${columns.slice(0, shownMax).join(', ')}`,
-      })
+      throw misuse(
+        sentence`--map: there is no column ${column}`,
+        sentence`the columns are ${columns.slice(0, shownMax).join(', ')}`,
+      )
     }
     taken.add(use.type === 'id' ? '_id' : name)
     assign(uses, column, use, kept)
   }
   if (new Set([...uses.values()].map((use) => ('field' in use ? use.field : use.type))).size < map.size)
-    throw new CodedError('USAGE', sentence`--map gives a column two fields, or the ids two columns`)
+    throw misuse(sentence`--map gives a column two fields, or the ids two columns`)
   const names = fieldNames(columns)
   for (const name of ['_id', ...fields.keys()]) {
     if (taken.has(name)) continue
@@ -78,8 +80,7 @@ function assign(uses: Map<string, ColumnUse>, column: string, use: ColumnUse, co
     return
   }
   if (use.field.type !== FieldType.vector || use.field.dimension !== elements.length) {
-    throw new CodedError(
-      'USAGE',
+    throw misuse(
       sentence`there are ${elements.length} columns ${`${elements[0]} … ${elements.at(-1)}`}, and ${use.field.name} has ${use.field.dimension} dimensions`,
     )
   }
@@ -92,10 +93,10 @@ function unknownColumns({db, space, fields}: DocumentSchema, unknown: string[], 
   const [first = ''] = unknown
   const names = unknown.length > shownMax ? `${unknown.slice(0, shownMax).join(', ')} …` : unknown.join(', ')
   const skip = sentence`to leave them out: --skip ${unknown.length > shownMax ? "'*'" : unknown.map(quoted).join(',')}`
-  return new CodedError('USAGE', sentence`columns that are no fields of ${`${db}/${space}`}: ${names}`, {
-    hint:
-      missing === undefined ? skip : sentence`to name their fields: --map ${`${missing}=${quoted(first)}`}; ${skip}`,
-  })
+  return misuse(
+    sentence`columns that are no fields of ${`${db}/${space}`}: ${names}`,
+    missing === undefined ? skip : sentence`to name their fields: --map ${`${missing}=${quoted(first)}`}; ${skip}`,
+  )
 }
 
 function quoted(name: string): string {

@@ -4,7 +4,7 @@
  */
 import {FieldType} from '../../../entity/field.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {type CodedError, misuse} from '../../../errors/coded-error.js'
 import {type DateOrder, orderIn} from './written-date.js'
 import {type DecimalSign, decimalSignIn} from './written-number.js'
 
@@ -60,5 +60,5 @@ function dateOrder(cells: readonly WrittenCell[]): DateOrder | null {
 }
 
 function ambiguous({place, field, text}: WrittenCell, hint: Text): CodedError {
-  return new CodedError('USAGE', sentence`line ${place}: ${field} ${text} can be read in two ways`, {hint})
+  return misuse(sentence`line ${place}: ${field} ${text} can be read in two ways`, hint)
 }

@@ -1,6 +1,6 @@
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {joined, sentence} from '../../../entity/sentence.js'
-import {CodedError, tolerating} from '../../../errors/coded-error.js'
+import {misuse, tolerating} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {productOfBuild} from '../../session/product/product.js'
@@ -67,7 +67,7 @@ export async function creationFor(
 async function vectorSample({env}: Session, {vectors}: ImportOptions): Promise<ProposalInput['vectors']> {
   if (vectors === null) return null
   const sample = await firstVectors(env, vectors.path, sampledVectors)
-  if (sample.length === 0) throw new CodedError('USAGE', sentence`${vectors.path} has no rows`)
+  if (sample.length === 0) throw misuse(sentence`${vectors.path} has no rows`)
   return {field: vectors.field ?? 'vector', sample}
 }
 
@@ -77,5 +77,5 @@ function checkRows(file: OpenedFile, schema: DocumentSchema, options: ImportOpti
   const [first] = file.head.slice(0, 1).map((row) => build(row, '', null))
   if (first === undefined || 'json' in first || file.head.some((row) => 'json' in build(row, '', null))) return
   const reason = first.field === null ? first.reason : joined([first.field, first.reason], ': ')
-  throw new CodedError('USAGE', sentence`no row at the beginning of ${file.path} can be imported; the first: ${reason}`)
+  throw misuse(sentence`no row at the beginning of ${file.path} can be imported; the first: ${reason}`)
 }

@@ -3,7 +3,7 @@ import {FieldType} from '../../../entity/field.js'
 import {parseJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import type {Row} from '../../../formats/row-source.js'
 import {type CellReader, cellReader, elementIn, idOfCell, NarrowField} from './cell-value.js'
 import {type ColumnMatch, matchColumns, withPaths} from './column-match.js'
@@ -142,9 +142,10 @@ function fieldOfVectors(
   const field =
     vectors.field === null ? (free.length === 1 ? free[0] : undefined) : all.find(({name}) => name === vectors.field)
   if (field !== undefined) return field
-  throw new CodedError('USAGE', sentence`--vectors does not say which field of ${`${db}/${space}`} it fills`, {
-    hint: sentence`write --vectors FIELD=${vectors.path}; its vector fields are ${all.map(({name}) => name).join(', ')}`,
-  })
+  throw misuse(
+    sentence`--vectors does not say which field of ${`${db}/${space}`} it fills`,
+    sentence`write --vectors FIELD=${vectors.path}; its vector fields are ${all.map(({name}) => name).join(', ')}`,
+  )
 }
 
 /** The cells of the first rows that are texts and belong to a field. */

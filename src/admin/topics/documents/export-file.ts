@@ -13,7 +13,7 @@ import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Clock} from '../../../env/clock.js'
 import type {Disk, DiskFile} from '../../../env/disk.js'
-import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, misuse, notFound, refused, toCodedError} from '../../../errors/coded-error.js'
 import type {EncodedColumn, FileEncoder} from '../../../formats/encoder.js'
 import {closer} from '../../../formats/file-bytes.js'
 import {type EncodedFile, fileEncoder, hasFormulaGuard} from '../../../formats/file-encoder.js'
@@ -69,7 +69,7 @@ export async function exportFile(session: Session, opened: OpenSpace, options: E
   const {env} = session
   const {path, vectorsPath, filters} = options
   if (/^-$|\.(?:zst|bz2|xz|zip)$/i.test(path))
-    throw new CodedError('USAGE', sentence`an export needs a file, plain or with the ending .gz, not ${path}`)
+    throw misuse(sentence`an export needs a file, plain or with the ending .gz, not ${path}`)
   const startedAtMs = env.clock.nowMs()
   const statePath = transferStatePath(session.options.stateDirectory, 'exports', resolve(path))
   if (options.resume) await undoHalfCompletion(env.disk, statePath, options)
@@ -180,7 +180,7 @@ async function writePage({file, encoder, vectors}: ExportRun, documents: readonl
   if (lacking !== undefined) {
     const detail = sentence`document ${String(lacking._id)} has no vector ${name}, and --vectors needs one in every row`
     const hint = `--filter '${name} != null'`
-    throw new CodedError('USAGE', detail, {hint})
+    throw misuse(detail, hint)
   }
   await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
   await vectors.file.append(vectors.encoder.add(documents.map((document) => document[name] as readonly number[])))
@@ -246,9 +246,10 @@ function exportedFields(
     .map((name) => {
       const field = fields.find((each) => each.name === name)
       if (field !== undefined) return field
-      throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no field ${name}`, {
-        hint: sentence`its fields are ${fields.map((each) => each.name).join(', ')}`,
-      })
+      throw misuse(
+        sentence`${`${db}/${space}`} has no field ${name}`,
+        sentence`its fields are ${fields.map((each) => each.name).join(', ')}`,
+      )
     })
 }
 
@@ -256,9 +257,10 @@ function exportedFields(
 function onlyVectorField(fields: readonly DocumentField[]): DocumentField {
   const vectors = fields.filter(({type}) => type === FieldType.vector)
   if (vectors.length === 1 && vectors[0] !== undefined) return vectors[0]
-  throw new CodedError('USAGE', sentence`--vectors takes one vector field, and ${vectors.length} are exported`, {
-    hint: sentence`choose the fields with --fields`,
-  })
+  throw misuse(
+    sentence`--vectors takes one vector field, and ${vectors.length} are exported`,
+    sentence`choose the fields with --fields`,
+  )
 }
 
 const columnTypes: Readonly<Record<number, EncodedColumn['type']>> = {
@@ -295,9 +297,7 @@ async function startingState(
   const fresh = {cursor: null, documents: 0, bytes: 0, vectorBytes: 0, encoder: null, selection}
   if (!(await disk.exists(`${path}.part`))) {
     if (!resume) return fresh
-    throw new CodedError('NOT_FOUND', sentence`no export to ${path} was interrupted`, {
-      hint: sentence`leave out --resume`,
-    })
+    throw notFound(sentence`no export to ${path} was interrupted`, sentence`leave out --resume`)
   }
   if (startsAgain || earlier === null || earlier.documents === 0) return fresh
   if (!resume) {

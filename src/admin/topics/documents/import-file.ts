@@ -11,7 +11,7 @@ import {resolve} from 'node:path'
 import {FieldType} from '../../../entity/field.js'
 import {parseJson} from '../../../entity/json.js'
 import {joined, sentence} from '../../../entity/sentence.js'
-import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, misuse, toCodedError} from '../../../errors/coded-error.js'
 import {passingErrors} from '../../../errors/passing-errors.js'
 import type {Row} from '../../../formats/row-source.js'
 import type {Session} from '../../session/session.js'
@@ -205,8 +205,7 @@ async function sendBatch(run: ImportRun, batch: Batch): Promise<ImportState> {
   for (const row of refused) watcher.onRefused(row, path, source.hasLines)
   const {state} = ledger
   if (state.refused < state.rows || state.rows < refusedAtFirstMax) return state
-  throw new CodedError(
-    'USAGE',
+  throw misuse(
     sentence`all of the first ${state.rows} rows of ${path} were refused, the last one because ${refused.at(-1)?.reason ?? ''}`,
   )
 }
@@ -225,9 +224,10 @@ function readable(json: string, {fields}: DocumentSchema): unknown {
 
 /** Only for stdin: the rows of a file are counted before the start. */
 function unequalLengths(path: string, vectorsPath: string): CodedError {
-  return new CodedError('USAGE', sentence`${path} and ${vectorsPath} do not have the same number of rows`, {
-    hint: sentence`each vector belongs to the row of the same number`,
-  })
+  return misuse(
+    sentence`${path} and ${vectorsPath} do not have the same number of rows`,
+    sentence`each vector belongs to the row of the same number`,
+  )
 }
 
 /** The error, with what the import has changed before it. */

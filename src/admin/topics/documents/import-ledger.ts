@@ -12,7 +12,7 @@ import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Disk, DiskFile} from '../../../env/disk.js'
 import type {Env} from '../../../env/env.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {notFound, refused} from '../../../errors/coded-error.js'
 import {openBytes} from '../../../formats/file-bytes.js'
 import type {RowFault} from './document-builder.js'
 import type {ImportOptions} from './import-options.js'
@@ -196,9 +196,7 @@ export async function startingState(
       throw refused(detail, sentence`continue it with --resume, or begin again with --force=unfinished`)
     }
   } else if (!mayBegin) {
-    throw new CodedError('NOT_FOUND', sentence`no import of ${path} into this space was interrupted`, {
-      hint: sentence`leave out --resume`,
-    })
+    throw notFound(sentence`no import of ${path} into this space was interrupted`, sentence`leave out --resume`)
   }
   // The same rows get the same ids, so that those without one are not doubled.
   const kept = isSame('content', 'mapping') ? earlier?.idPrefix : undefined

@@ -1,6 +1,6 @@
 import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import {openRows} from '../../../formats/open-rows.js'
 import type {ReadingOptions, Row, RowSource} from '../../../formats/row-source.js'
 
@@ -35,7 +35,7 @@ export async function openFile(
       if (done === true) break
       head = head.concat(value)
     }
-    if (head.length === 0) throw new CodedError('USAGE', sentence`${name} has no rows`)
+    if (head.length === 0) throw misuse(sentence`${name} has no rows`)
     return {path: name, isFile: path !== '-', source, head, pieces: joined(head, rest), close: source.close}
   } catch (thrown) {
     await source.close()

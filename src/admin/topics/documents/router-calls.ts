@@ -1,6 +1,6 @@
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
@@ -12,9 +12,10 @@ export async function routerUrls(session: Session): Promise<readonly string[]> {
   const addresses = session.target.routers ?? (await registeredRouters(await session.reading()))
   if (addresses.length > 0) return session.connections.routerUrls(addresses)
   await session.requireCluster()
-  throw new CodedError('NOT_FOUND', sentence`no router is registered`, {
-    hint: sentence`start one with vearchctl node start router, or name one with --router HOST:PORT`,
-  })
+  throw notFound(
+    sentence`no router is registered`,
+    sentence`start one with vearchctl node start router, or name one with --router HOST:PORT`,
+  )
 }
 
 export async function registeredRouters(reading: MetaReading): Promise<string[]> {

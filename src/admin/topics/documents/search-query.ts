@@ -1,7 +1,7 @@
 /** What a search looks for, and in which fields: a vector, words, their meaning, or several of them. */
 import {FieldType} from '../../../entity/field.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
 import type {SearchOptions} from './read-documents.js'
 import type {Embedder} from './text/embedder.js'
@@ -26,7 +26,7 @@ export async function wordsQuery(
     if (by === 'words' || (by ?? name) === undefined)
       return {vectors: [], texts: searchedTexts(schema, words, textFields)}
     const what = sentence`${name ?? `${schema.db}/${schema.space}`} records no model for the meaning of words`
-    throw new CodedError('USAGE', what, {hint: sentence`import with --embed FIELD, or give a vector with --vector`})
+    throw misuse(what, sentence`import with --embed FIELD, or give a vector with --vector`)
   }
   const hasIndex = textFields !== undefined || schema.fields.some(({hasTextIndex}) => hasTextIndex)
   const texts = by !== 'meaning' && hasIndex ? searchedTexts(schema, words, textFields) : []
@@ -50,15 +50,11 @@ export function searchedField({fields, db, space}: DocumentSchema, name: string 
   const field =
     name === undefined ? (vectors.length === 1 ? vectors[0] : undefined) : vectors.find((each) => each.name === name)
   if (field !== undefined) return field
-  if (vectors.length === 0) throw new CodedError('USAGE', sentence`${`${db}/${space}`} has no vector field`)
+  if (vectors.length === 0) throw misuse(sentence`${`${db}/${space}`} has no vector field`)
   const names = vectors.map((each) => each.name).join(', ')
   throw name === undefined
-    ? new CodedError('USAGE', sentence`${`${db}/${space}`} has several vector fields`, {
-        hint: sentence`choose with --field: ${names}`,
-      })
-    : new CodedError('USAGE', sentence`${`${db}/${space}`} has no vector field ${name}`, {
-        hint: sentence`its vector fields are ${names}`,
-      })
+    ? misuse(sentence`${`${db}/${space}`} has several vector fields`, sentence`choose with --field: ${names}`)
+    : misuse(sentence`${`${db}/${space}`} has no vector field ${name}`, sentence`its vector fields are ${names}`)
 }
 
 /** Reads `[0.1, 0.2]`, with or without brackets and commas. Errors: USAGE. */
@@ -71,11 +67,11 @@ export function vectorIn(text: string, field: DocumentField): readonly number[] 
 export function checkedVector(vector: readonly number[], {name, dimension}: DocumentField): readonly number[] {
   if (vector.length !== dimension) {
     const reason = sentence`the vector has ${vector.length} numbers, and ${name} has ${dimension} dimensions`
-    throw new CodedError('USAGE', reason)
+    throw misuse(reason)
   }
   const wrong = vector.findIndex((element) => !Number.isFinite(element))
   if (wrong < 0) return vector
-  throw new CodedError('USAGE', sentence`element ${wrong + 1} of the vector is not a number`)
+  throw misuse(sentence`element ${wrong + 1} of the vector is not a number`)
 }
 
 /** The fields whose text is searched: those that are named, or all with a full-text index. Errors: USAGE. */
@@ -87,7 +83,7 @@ export function searchedTexts(
   const names = fields.filter(({hasTextIndex}) => hasTextIndex).map((field) => field.name)
   const missing = named?.find((name) => !names.includes(name))
   const hint = sentence`to add an index: POST /dbs/${db}/spaces/${space}/indexes with the type FTS`
-  if (missing !== undefined) throw new CodedError('USAGE', sentence`${missing} has no full-text index`, {hint})
+  if (missing !== undefined) throw misuse(sentence`${missing} has no full-text index`, hint)
   if (names.length > 0) return (named ?? names).map((field) => ({field, text}))
-  throw new CodedError('USAGE', sentence`no field of ${`${db}/${space}`} has a full-text index`, {hint})
+  throw misuse(sentence`no field of ${`${db}/${space}`} has a full-text index`, hint)
 }

@@ -7,7 +7,7 @@ import type {IndexSpec} from '../../../entity/field.js'
 import {tally} from '../../../entity/maps.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import type {FileFormat, Row} from '../../../formats/row-source.js'
 import {elementIn, isNumberCell, standsForNothing} from './cell-value.js'
 import {fieldNames, idColumn, numbered, withPaths} from './column-match.js'
@@ -67,7 +67,7 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
   const {space, path, vectors, servers} = input
   const [first] = input.rows
   if (first?.fault !== undefined && input.rows.every(({fault}) => fault !== undefined))
-    throw new CodedError('USAGE', sentence`no row of ${path} can be read; of the first: ${first.fault}`)
+    throw misuse(sentence`no row of ${path} can be read; of the first: ${first.fault}`)
   const {columns, spread} = sampledColumns(input)
   const lists = columns.map((column) => vectorsIn(column, path))
   const others = [...spread, ...(vectors === null ? [] : [vectorField(vectors.field, vectors.sample)])]
@@ -96,9 +96,10 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
     const at = fields.findIndex(({type}) => type === 'string')
     const field = fields[at]
     if (field === undefined) {
-      throw new CodedError('USAGE', sentence`${path} has no vectors and no texts, and a space needs one of them`, {
-        hint: sentence`if the vectors are in a file of their own, add --vectors FILE; if in columns such as a1, a2, a3, add --map vector=a`,
-      })
+      throw misuse(
+        sentence`${path} has no vectors and no texts, and a space needs one of them`,
+        sentence`if the vectors are in a file of their own, add --vectors FILE; if in columns such as a1, a2, a3, add --map vector=a`,
+      )
     }
     fields[at] = {...field, index: textIndex([])}
   }
@@ -120,12 +121,13 @@ export function proposalLines({fields, indexes = []}: ProposedSpace): string[] {
 /** Vearch has no null values, truth values, JSON or full-text indexes, and wants a name for each index. Errors: USAGE. */
 export function spaceForVearch({indexes = [], ...space}: ProposedSpace): ProposedSpace {
   if (!space.fields.some(({type}) => type === 'vector'))
-    throw new CodedError('USAGE', sentence`the file has no vectors, and a space of Vearch needs them`)
+    throw misuse(sentence`the file has no vectors, and a space of Vearch needs them`)
   const fields = space.fields.map(({nullable: _, index: own, ...field}) => {
     if (field.type === 'json') {
-      throw new CodedError('USAGE', sentence`${field.name} has nested values, for which Vearch has no type`, {
-        hint: sentence`name its parts and leave out the rest: --map ${`FIELD=${field.name}.KEY`} --skip ${field.name}`,
-      })
+      throw misuse(
+        sentence`${field.name} has nested values, for which Vearch has no type`,
+        sentence`name its parts and leave out the rest: --map ${`FIELD=${field.name}.KEY`} --skip ${field.name}`,
+      )
     }
     const index =
       own?.type === 'FTS' || own === undefined ? indexes.find((each) => each.field_name === field.name) : own
@@ -181,7 +183,7 @@ function vectorsIn({name, column, cells: all}: SampledColumn & {column: string},
   if (shortened.length * 2 > cells.length) {
     const detail = sentence`NumPy shortened the vectors in column ${column} of ${path} with "...": most of their numbers are not in the file`
     const hint = sentence`write the file again with to_parquet(), or with lists in place of arrays; to import the rest: --skip ${shellWord(column)}`
-    throw new CodedError('USAGE', detail, {hint})
+    throw misuse(detail, hint)
   }
   const isNamed = namesVector(name)
   const lists = cells.map((cell) => numbersIn(cell, isNamed)).filter((list) => list !== null)

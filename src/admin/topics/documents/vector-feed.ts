@@ -2,7 +2,7 @@
 
 import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import {openRows} from '../../../formats/open-rows.js'
 import {plainReading, type ReadingOptions, type RowSource} from '../../../formats/row-source.js'
 import type {ImportOptions} from './import-options.js'
@@ -21,16 +21,17 @@ export async function openVectorFeed(env: Env, path: string): Promise<VectorFeed
   // JSON has no columns before it is read.
   if (columns.length <= 1) return {path, close, next: async () => (await vectors.next()).value ?? null}
   await close()
-  throw new CodedError('USAGE', sentence`${path} is not a matrix: it has ${columns.length} columns`, {
-    hint: sentence`vectors are read from .npy, .fvecs, .ivecs and JSON`,
-  })
+  throw misuse(
+    sentence`${path} is not a matrix: it has ${columns.length} columns`,
+    sentence`vectors are read from .npy, .fvecs, .ivecs and JSON`,
+  )
 }
 
 async function* vectorsOfRows(pieces: RowSource['pieces'], path: string): AsyncGenerator<ArrayLike<unknown>> {
   for await (const piece of pieces) {
     for (const {cells, place} of piece) {
       const vector = cells.find(isVector)
-      if (vector === undefined) throw new CodedError('USAGE', sentence`row ${place} of ${path} has no vector`)
+      if (vector === undefined) throw misuse(sentence`row ${place} of ${path} has no vector`)
       yield vector
     }
   }
@@ -62,9 +63,10 @@ export async function checkLengths(env: Env, path: string, {reading, vectors}: I
   const rows = await countRows(env, path, reading)
   const rowsOfMatrix = await countRows(env, vectors.path, plainReading)
   if (rows === rowsOfMatrix) return
-  throw new CodedError('USAGE', sentence`${path} has ${rows} rows, and ${vectors.path} has ${rowsOfMatrix}`, {
-    hint: sentence`each vector belongs to the row of the same number`,
-  })
+  throw misuse(
+    sentence`${path} has ${rows} rows, and ${vectors.path} has ${rowsOfMatrix}`,
+    sentence`each vector belongs to the row of the same number`,
+  )
 }
 
 async function countRows(env: Env, path: string, reading: ReadingOptions): Promise<number> {

@@ -2,7 +2,7 @@
 import {isoTime} from '../../../entity/date.js'
 import {byDeletionTime, type DeletionRecord, isInGrace} from '../../../entity/deletion.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {Listing} from '../../session/listing.js'
 import {brokenWarnings, recordsUnder} from '../../session/records/records.js'
@@ -53,7 +53,7 @@ export async function endGrace(
   const what = range === undefined ? text : `${text} --range ${range}`
   if (row === undefined) {
     const detail = sentence`${what} is not among the deleted; it may be back already, or its grace period may have ended`
-    throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl space list --deleted'})
+    throw notFound(detail, 'vearchctl space list --deleted')
   }
   const query = new URLSearchParams({id: `${row.id}`, ...(range && {range}), ...(as !== undefined && {name: as})})
   return {

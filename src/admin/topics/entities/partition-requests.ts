@@ -2,7 +2,7 @@
 import {inOrder} from '../../../entity/partition-rule.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {PartitionRule} from '../../../entity/space.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type MasterRequest, spacePath} from './master-request.js'
 import type {SpaceRow} from './space-row.js'
@@ -10,9 +10,8 @@ import type {SpaceRow} from './space-row.js'
 /** Errors: USAGE if the space has as many already. */
 export function setPartitions({db, name, record}: SpaceRow, wanted: number): MasterRequest {
   const {partition_num: before} = record
-  if (wanted === before) throw new CodedError('USAGE', sentence`${`${db}/${name}`} has ${before} partitions already`)
-  if (wanted < before)
-    throw new CodedError('USAGE', sentence`${db}/${name} has ${before} partitions, and cannot get fewer`)
+  if (wanted === before) throw misuse(sentence`${`${db}/${name}`} has ${before} partitions already`)
+  if (wanted < before) throw misuse(sentence`${db}/${name} has ${before} partitions, and cannot get fewer`)
   return {
     action: 'space partitions set',
     step: `replace the partitions of ${db}/${name} by ${wanted * (record.partition_rule?.ranges.length ?? 1)} new ones`,
@@ -53,9 +52,10 @@ export function addRange({db, name, record}: SpaceRow, range: string, until: str
 export function dropRange({db, name, record}: SpaceRow, range: string, keys: Keys, isPurge = false): MasterRequest {
   const {ranges} = ruleOf({db, name, record})
   if (!ranges.some((one) => one.name === range)) {
-    throw new CodedError('USAGE', sentence`${db}/${name} has no range ${range}`, {
-      hint: sentence`its ranges are ${ranges.map((one) => one.name).join(', ')}`,
-    })
+    throw misuse(
+      sentence`${db}/${name} has no range ${range}`,
+      sentence`its ranges are ${ranges.map((one) => one.name).join(', ')}`,
+    )
   }
   const partitions = record.partitions.filter((one) => one.name === range).map(({id}) => id)
   return {
@@ -72,7 +72,8 @@ export function dropRange({db, name, record}: SpaceRow, range: string, keys: Key
 
 function ruleOf({db, name, record}: Pick<SpaceRow, 'db' | 'name' | 'record'>): PartitionRule {
   if (record.partition_rule !== undefined) return record.partition_rule
-  throw new CodedError('USAGE', sentence`${db}/${name} is not partitioned by date`, {
-    hint: sentence`a space gets its ranges when it is created, with "partition_rule"`,
-  })
+  throw misuse(
+    sentence`${db}/${name} is not partitioned by date`,
+    sentence`a space gets its ranges when it is created, with "partition_rule"`,
+  )
 }

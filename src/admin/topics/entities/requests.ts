@@ -4,7 +4,7 @@ import {isObject, parseJson} from '../../../entity/json.js'
 import {jsonFault} from '../../../entity/json-fault.js'
 import type {Role} from '../../../entity/role.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {CodedError, misuse, refused} from '../../../errors/coded-error.js'
 import {withOtherReplicaCount} from '../../../master/replicas/space-replicas.js'
 import type {Keys} from '../../../meta/keys.js'
 import {counted} from '../../messages/message.js'
@@ -27,7 +27,7 @@ export function deleteDb(name: string): MasterRequest {
 export function createSpace({db, space}: SpaceName, text: string): MasterRequest {
   const body = schemaIn(text)
   if (body.name !== undefined && body.name !== space)
-    throw new CodedError('USAGE', `the schema names space ${String(body.name)}, not ${space}`)
+    throw misuse(`the schema names space ${String(body.name)}, not ${space}`)
   const {partition_num: partitions = 1, replica_num: replicas = 'the default number of'} = body
   return {
     action: 'space create',
@@ -153,7 +153,7 @@ export function assignments(words: readonly string[]): Record<string, unknown> {
   return Object.fromEntries(
     words.map((word) => {
       const [, key, text = ''] = /^([^=]+)=(.*)$/s.exec(word) ?? []
-      if (key === undefined) throw new CodedError('USAGE', `${word} has no value`, {hint: sentence`write KEY=VALUE`})
+      if (key === undefined) throw misuse(`${word} has no value`, sentence`write KEY=VALUE`)
       return [key, valueIn(text)]
     }),
   )
@@ -177,9 +177,7 @@ function schemaIn(text: string): Readonly<Record<string, unknown>> {
     if (isObject(body)) return body
   } catch (cause) {
     if (/^(?:FIELD +TYPE|ID +DB) /.test(text)) {
-      throw new CodedError('USAGE', sentence`a table does not have the whole schema`, {
-        hint: sentence`print it with -o json`,
-      })
+      throw misuse(sentence`a table does not have the whole schema`, sentence`print it with -o json`)
     }
     const fault = text.trim() === '' ? null : jsonFault(text)
     if (fault !== null) {
@@ -190,5 +188,5 @@ function schemaIn(text: string): Readonly<Record<string, unknown>> {
       })
     }
   }
-  throw new CodedError('USAGE', sentence`the schema is not a JSON object`, {hint: schemaExample})
+  throw misuse(sentence`the schema is not a JSON object`, schemaExample)
 }

@@ -3,7 +3,7 @@ import type {DbId, NodeId, SpaceId} from '../../../entity/ids.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Space} from '../../../entity/space.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {Listing} from '../../session/listing.js'
 import {objectOrNull, objectsAmong} from '../../session/loose-json.js'
@@ -66,7 +66,7 @@ export interface SpaceName {
 export function spaceNamed(text: string): SpaceName {
   const [, db, space] = /^([^/]+)\/([^/]+)$/.exec(text) ?? []
   if (db !== undefined && space !== undefined) return {db, space}
-  throw new CodedError('USAGE', sentence`${text} is not a space name`, {hint: sentence`write DB/SPACE`})
+  throw misuse(sentence`${text} is not a space name`, sentence`write DB/SPACE`)
 }
 
 /** Errors: NOT_FOUND, USAGE. */

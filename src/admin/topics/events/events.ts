@@ -8,7 +8,7 @@
 
 import {sentence} from '../../../entity/sentence.js'
 import type {Clock} from '../../../env/clock.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import {type Catalogue, messageText} from '../../messages/message.js'
@@ -112,9 +112,7 @@ async function readingBefore(session: Session, since: number | 'all'): Promise<M
   const {revision: now} = await (await session.observed()).status({signal: session.signal})
   if (since === 'all') return oldestReading(session, {from: 1, to: now})
   if (since > now + 1) {
-    throw new CodedError('NOT_FOUND', sentence`revision ${since} does not exist yet`, {
-      hint: sentence`the latest revision is ${now}`,
-    })
+    throw notFound(sentence`revision ${since} does not exist yet`, sentence`the latest revision is ${now}`)
   }
   return oldestReading(session, {from: since - 1, to: now})
 }

@@ -5,7 +5,7 @@
 
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
+import {notFound, paramError, refused} from '../../../errors/coded-error.js'
 import type {EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
 import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import type {CallOptions, KeyValue} from '../../../meta/store.js'
@@ -66,7 +66,7 @@ export async function prepareRemoval(
       left === undefined
         ? `members: ${names}`
         : sentence`to delete its master record: vearchctl meta delete ${shellWord(left.key)}`
-    throw new CodedError('NOT_FOUND', sentence`etcd member ${named} does not exist`, {hint})
+    throw notFound(sentence`etcd member ${named} does not exist`, hint)
   }
   if (members.length === 1) throw refused(`${named} is the only etcd member and holds all metadata`)
   const others = members.filter(({id, isLearner}) => id !== member.id && !isLearner)

@@ -7,7 +7,7 @@ import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import type {Env} from '../../../env/env.js'
 import {createPrivately} from '../../../env/files/private-file.js'
-import {CodedError, isError} from '../../../errors/coded-error.js'
+import {isError, misuse} from '../../../errors/coded-error.js'
 import {backupLines} from '../../../meta/offline/meta-backup.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {noMetadata} from '../../session/absent-cluster.js'
@@ -90,7 +90,7 @@ export async function takeRecords(session: Session, {withStats}: {readonly withS
  * is incomplete.
  */
 export async function takeEtcd(session: Session): Promise<Taken> {
-  if (!session.isLive) throw new CodedError('USAGE', '--etcd-snapshot needs a running etcd')
+  if (!session.isLive) throw misuse('--etcd-snapshot needs a running etcd')
   const [{clustersIn, readContent}, reader, place] = await Promise.all([
     import('../../../meta/offline/content-file.js'),
     session.connections.reader(),

@@ -6,7 +6,7 @@
  * each change costs one read, however long the history is.
  */
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError, isError} from '../../../errors/coded-error.js'
+import {isError, notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {type FieldChange, recordChanges} from '../../session/changes/field-change.js'
@@ -63,7 +63,8 @@ export async function keyNamed(meta: MetaReading, word: string, id: string | nul
       if (kindOf(meta.keys.parse(key)) === kind && key.slice(key.lastIndexOf('/') + 1) === id) return key
     }
   }
-  throw new CodedError('NOT_FOUND', sentence`${id} does not exist in ${word} (${sourceOf(meta)})`, {
-    hint: kind === undefined ? `kinds: ${metaKinds.join(', ')}` : `vearchctl meta show ${kind}`,
-  })
+  throw notFound(
+    sentence`${id} does not exist in ${word} (${sourceOf(meta)})`,
+    kind === undefined ? `kinds: ${metaKinds.join(', ')}` : `vearchctl meta show ${kind}`,
+  )
 }

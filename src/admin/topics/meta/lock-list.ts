@@ -6,7 +6,7 @@
  * releases a single lock, and a held one only by force.
  */
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {Listing} from '../../session/listing.js'
@@ -40,9 +40,7 @@ export async function prepareRelease(
   const key = wholeKey(meta.keys, asked)
   const before = key.startsWith(meta.keys.lockPrefix) ? await meta.get(key) : null
   if (before === null) {
-    throw new CodedError('NOT_FOUND', sentence`lock ${key} does not exist (${sourceOf(meta)})`, {
-      hint: 'vearchctl locks list',
-    })
+    throw notFound(sentence`lock ${key} does not exist (${sourceOf(meta)})`, 'vearchctl locks list')
   }
   const {state, ttl} = await lockRow(meta, before, store)
   const reason = `the lock is held (its lease expires in ${ttl} s), and its holder would continue without it`

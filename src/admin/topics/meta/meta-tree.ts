@@ -1,7 +1,7 @@
 /** The keys of a cluster as a tree, with the number of keys and bytes in each branch. */
 import {getOrMake} from '../../../entity/maps.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {Listing} from '../../session/listing.js'
 import {wholeKey} from './show-meta.js'
@@ -40,8 +40,7 @@ export async function metaTree(meta: MetaReading, options: TreeOptions): Promise
     add(root, parts.slice(0, options.depth), key.length + value.length)
   }
   const source = sourceOf(meta)
-  if (root.keys === 0)
-    throw new CodedError('NOT_FOUND', sentence`no keys under ${start} (${source})`, {hint: 'vearchctl meta tree'})
+  if (root.keys === 0) throw notFound(sentence`no keys under ${start} (${source})`, 'vearchctl meta tree')
   return {rows: [...branches(root, {branch: start, path: start, depth: 0}, options)], source, warnings: []}
 }
 

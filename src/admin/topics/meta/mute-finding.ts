@@ -1,5 +1,5 @@
 /** Writes and removes mutes. Errors: USAGE for an unknown check, PARAM_ERROR, NOT_FOUND. */
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import {checkOf} from '../../diagnosis/diagnose.js'
 import {type MuteRequest, muteKey, muteRecord} from '../../diagnosis/mutes.js'
@@ -29,9 +29,7 @@ export async function unmuteFinding(meta: MetaReading, asked: string, subject: s
   const key = muteKey(meta.keys, code, subject)
   const before = await meta.get(key)
   if (before === null) {
-    throw new CodedError('NOT_FOUND', `${code}${subject === null ? '' : ` ${subject}`} is not muted`, {
-      hint: 'vearchctl meta show mutes',
-    })
+    throw notFound(`${code}${subject === null ? '' : ` ${subject}`} is not muted`, 'vearchctl meta show mutes')
   }
   return changeOf('doctor unmute', {key, before, after: null}, {code, subject, until: null})
 }

@@ -5,7 +5,7 @@
 
 import {basename} from 'node:path'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import {ContentReading, type MetaReading} from '../../../meta/reading.js'
 import {Connections} from '../../session/connections.js'
@@ -53,9 +53,7 @@ async function fileReading(session: Session, name: string): Promise<MetaReading>
   const [, path = name, revision] = /^(.+)@(\d+)$/.exec(name) ?? []
   const {disk} = session.env
   if (!(await disk.exists(path))) {
-    throw new CodedError('NOT_FOUND', sentence`${name} is not live, @REVISION, @TIME, a context or a file`, {
-      hint: 'vearchctl context list',
-    })
+    throw notFound(sentence`${name} is not live, @REVISION, @TIME, a context or a file`, 'vearchctl context list')
   }
   const {readContent, onlyCluster} = await import('../../../meta/offline/content-file.js')
   const content = readContent(await contentBytes(disk, path, session.target), {

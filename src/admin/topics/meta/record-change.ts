@@ -9,7 +9,7 @@
 import {Buffer} from 'node:buffer'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {notFound, refused} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -89,8 +89,7 @@ export async function prepareDelete(
     const detail = `${counted(found.length, 'key starts', 'keys start')} with ${key}, not ${count}`
     throw refused(detail, `to list them: vearchctl meta tree ${shellWord(key)}`)
   }
-  if (found.length === 0)
-    throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist`, {hint: 'vearchctl meta tree'})
+  if (found.length === 0) throw notFound(sentence`key ${key} does not exist`, 'vearchctl meta tree')
   if (found.length > keysMax) {
     throw refused(
       `${found.length} keys are too many for one transaction (limit: ${keysMax})`,

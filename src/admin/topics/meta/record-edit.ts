@@ -5,7 +5,7 @@ import {join} from 'node:path'
 import {stringify} from 'lossless-json'
 import {sentence} from '../../../entity/sentence.js'
 import type {Disk} from '../../../env/disk.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, misuse} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord, encodeRecord, exactText} from '../../../meta/repository.js'
@@ -35,8 +35,7 @@ export async function editable(meta: MetaReading, asked: string): Promise<Editab
   const json = isJsonKind(kindOf(keys.parse(key))) ? formatted(before.value) : null
   if (json !== null) return {keys, before, text: json, isJson: true, source}
   const text = exactText(before.value)
-  if (text === null)
-    throw new CodedError('USAGE', `the value of ${key} is binary`, {hint: 'vearchctl meta put KEY @FILE'})
+  if (text === null) throw misuse(`the value of ${key} is binary`, 'vearchctl meta put KEY @FILE')
   return {keys, before, text, isJson: false, source}
 }
 
@@ -52,9 +51,10 @@ export function prepareEdit({keys, before, text, isJson}: EditableRecord, edited
   const kept = edited.replace(/\n$/, '')
   if (kept === text.replace(/\n$/, '')) return null
   if (hasMarks(kept)) {
-    throw new CodedError('USAGE', `the edited text for ${key} still contains a conflict`, {
-      hint: 'keep one of the two values, and delete the lines <<<<<<<, ======= and >>>>>>>',
-    })
+    throw misuse(
+      `the edited text for ${key} still contains a conflict`,
+      'keep one of the two values, and delete the lines <<<<<<<, ======= and >>>>>>>',
+    )
   }
   const after = Buffer.from(isJson ? compact(key, kept) : kept)
   const change = {key, before, after, ...(before.lease === null ? {} : {lease: before.lease})}

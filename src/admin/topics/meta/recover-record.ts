@@ -5,7 +5,7 @@
  * command on this machine kept. Records under a lease are left alone, because their process writes them itself.
  */
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError, refused, tolerating} from '../../../errors/coded-error.js'
+import {notFound, refused, tolerating} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {proposal} from '../../session/changes/proposal.js'
@@ -34,7 +34,7 @@ export async function prepareRecovery(session: Session, word: string): Promise<P
       meta.keys.parse(key).kind === 'space'
         ? `to recover it from its servers: vearchctl meta recover ${shellWord(key)} --as DB/SPACE`
         : 'search a backup: vearchctl meta get KEY --snapshot FILE; write it back with vearchctl meta put'
-    throw new CodedError('NOT_FOUND', `no valid value of ${key} is known`, {hint})
+    throw notFound(`no valid value of ${key} is known`, hint)
   }
   const change = {key, before: now, after: last.value}
   const {step, ...shown} = stepOf(meta, change)

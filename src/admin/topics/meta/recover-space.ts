@@ -9,7 +9,7 @@ import {everyPartition, inDb} from '../../../entity/partition-change.js'
 import type {Removal} from '../../../entity/removal.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
+import {CodedError, notFound, paramError, refused} from '../../../errors/coded-error.js'
 import {replicasOf} from '../../../master/spaces/space-removal.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import {proposal} from '../../session/changes/proposal.js'
@@ -41,7 +41,7 @@ export async function spaceFromServers(
   )
   if (found === undefined) {
     const detail = sentence`no server that responds has a space ${asked} that the metadata lacks`
-    throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl doctor VC109'})
+    throw notFound(detail, 'vearchctl doctor VC109')
   }
   const {space, records} = recordsOf(snapshot, found, spaceNamed(as))
   const meta = await session.readingAt(revision)

@@ -12,7 +12,7 @@
 
 import {Buffer} from 'node:buffer'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {notFound, refused} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import type {MetaContent, MetaReading} from '../../../meta/reading.js'
 import {lastIdIn} from '../../../meta/sequence.js'
@@ -52,7 +52,7 @@ export async function restoreFrom(
   const from = isRenamed ? onlyCluster(content, path) : cluster
   if (!clustersIn(content).includes(from)) {
     const detail = `${path} does not contain cluster ${cluster}, only ${clustersIn(content).join(', ')}`
-    throw new CodedError('NOT_FOUND', detail, {hint: 'to restore it under the name of this cluster: --rename-cluster'})
+    throw notFound(detail, 'to restore it under the name of this cluster: --rename-cluster')
   }
   let aliveServers = 0
   for await (const _ of live.scan(live.keys.serverPrefix, {keysOnly: true})) aliveServers += 1

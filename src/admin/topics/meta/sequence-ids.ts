@@ -1,5 +1,5 @@
 /** The id sequences: the next id of each, and whether it is free. */
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {misuse, refused} from '../../../errors/coded-error.js'
 import {type HighestIds, highestIdsIn} from '../../../meta/highest-ids.js'
 import {type Keys, type SequenceName, sequences} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
@@ -80,7 +80,7 @@ export async function checkSequences(meta: MetaReading): Promise<Listing<Sequenc
 /** Raises a sequence. It is never lowered, because an id must not be allocated twice. Errors: GUARD_FAILED, USAGE. */
 export async function prepareBump(meta: MetaReading, sequence: SequenceName, to: number): Promise<PreparedChange> {
   const key = meta.keys.sequence(sequence)
-  if (to > idMax(sequence)) throw new CodedError('USAGE', `${to} is too large for sequence ${sequence}`)
+  if (to > idMax(sequence)) throw misuse(`${to} is too large for sequence ${sequence}`)
   const before = await meta.get(key)
   const floor = Math.max(lastIdIn(before) ?? 0, (await highestInUse(meta))[sequence])
   if (to < floor) {

@@ -9,7 +9,7 @@ import {Buffer} from 'node:buffer'
 import {isObject, numberIfExact} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, notFound} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord, exactText, textOrBase64} from '../../../meta/repository.js'
@@ -84,9 +84,7 @@ export async function listMeta(
   }
   const source = sourceOf(meta)
   if (selector !== null && rows.length === 0) {
-    throw new CodedError('NOT_FOUND', sentence`${selector} does not exist in ${kind} (${source})`, {
-      hint: `vearchctl meta show ${kind}`,
-    })
+    throw notFound(sentence`${selector} does not exist in ${kind} (${source})`, `vearchctl meta show ${kind}`)
   }
   return {rows, source, warnings: warningsAbout(rows)}
 }
@@ -104,7 +102,7 @@ export function wholeKey(keys: Keys, asked: string): string {
 export async function existingKey(meta: MetaReading, key: string, hint: string): Promise<KeyValue> {
   const kv = await meta.get(key)
   if (kv !== null) return kv
-  throw new CodedError('NOT_FOUND', sentence`key ${key} does not exist (${sourceOf(meta)})`, {hint})
+  throw notFound(sentence`key ${key} does not exist (${sourceOf(meta)})`, hint)
 }
 
 /** The ways to decode a value. `auto` chooses by the key. */

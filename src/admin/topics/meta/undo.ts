@@ -9,7 +9,7 @@
 import {Buffer} from 'node:buffer'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {notFound, refused} from '../../../errors/coded-error.js'
 import {clusterKeyValues, type MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {subjectText} from '../../diagnosis/finding.js'
@@ -157,7 +157,7 @@ function lastChange(journal: readonly JournalledChange[]): JournalledChange {
   const last = openChanges(journal).at(-1)
   if (last === undefined) {
     const detail = sentence`there is no change to undo in the journal of this machine`
-    throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl audit list'})
+    throw notFound(detail, 'vearchctl audit list')
   }
   if (isOfKeys(last)) return last
   const {action, txn} = last.begun
@@ -171,7 +171,7 @@ function namedChange(journal: readonly JournalledChange[], txn: string): Journal
   const named = journal.find(({begun}) => begun.txn === txn)
   if (named === undefined) {
     const detail = sentence`change ${txn} does not exist in the journal of this machine`
-    throw new CodedError('NOT_FOUND', detail, {hint: 'vearchctl audit list'})
+    throw notFound(detail, 'vearchctl audit list')
   }
   if (!mayHaveHappened(named)) throw refused(`change ${txn} was never applied`)
   if (isOfKeys(named)) return named

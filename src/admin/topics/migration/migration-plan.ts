@@ -13,7 +13,7 @@ import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {isBeingCreated, type PartitionRange, type Space, type SpaceConfig} from '../../../entity/space.js'
 import {refreshIntervalMsDefault, slowSearchMsDefault, spaceFault} from '../../../entity/space-request.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {notFound, refused} from '../../../errors/coded-error.js'
 import type {Objection} from '../../session/changes/proposal.js'
 import {isVearch} from '../../session/product/product.js'
 import type {Metadata, StoredRecord} from '../../session/records/metadata.js'
@@ -103,9 +103,7 @@ export function planSpaces(plan: MigrationPlan, {names, replicas}: MigrationChoi
     name.includes('/') ? findSpace(rows, spaceNamed(name)) === undefined : !dbs.some((db) => db.name === name),
   )
   if (unknown !== undefined)
-    throw new CodedError('NOT_FOUND', sentence`the source has no ${unknown}`, {
-      hint: 'vearchctl space list --context SOURCE',
-    })
+    throw notFound(sentence`the source has no ${unknown}`, 'vearchctl space list --context SOURCE')
   for (const {name, ps = []} of dbs) {
     if (names.length > 0 && !names.some((wanted) => wanted.split('/')[0] === name)) continue
     if (target.dbIds.has(name)) continue

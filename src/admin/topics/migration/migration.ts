@@ -11,7 +11,7 @@ import {vectorFields} from '../../../engine/vectors/vector-field.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
 import {PasswordHasher} from '../../../master/accounts/password.js'
 import {counted} from '../../messages/message.js'
@@ -51,7 +51,7 @@ export async function prepareClusterMigration(
   const [there, here] = await Promise.all([recordsOf(source).catch(inSource), recordsOf(target)])
   const state = await migrationState(source, target)
   if (there.place === here.place && there.keys.cluster === here.keys.cluster)
-    throw new CodedError('USAGE', sentence`--from and --to name the same cluster`)
+    throw misuse(sentence`--from and --to name the same cluster`)
   await target.require('receiveMigration')
   // Its object would seem to be deleted.
   const [unreadable] = brokenWarnings(there)

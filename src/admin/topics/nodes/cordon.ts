@@ -5,7 +5,7 @@
 
 import type {NodeId} from '../../../entity/ids.js'
 import {stringifyJson} from '../../../entity/json.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import {cordonRecord} from '../../plan/node-plans.js'
 import {unknownNode} from '../../session/node-calls.js'
@@ -38,7 +38,7 @@ export async function cordon(meta: MetaReading, node: NodeId, reason: string, no
 export async function uncordon(meta: MetaReading, node: NodeId): Promise<CordonChange> {
   const key = meta.keys.cordon(node)
   const before = await meta.get(key)
-  if (before === null) throw new CodedError('NOT_FOUND', `node ${node} is not cordoned`)
+  if (before === null) throw notFound(`node ${node} is not cordoned`)
   const row = {node, cordoned: false, reason: null}
   return recordChange({action: `node uncordon ${node}`, step: `uncordon node ${node}`, row}, {key, before, after: null})
 }

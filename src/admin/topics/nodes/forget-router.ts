@@ -3,7 +3,7 @@
  * outlives its registration. A router that is stopped deletes the record itself.
  */
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {notFound, refused} from '../../../errors/coded-error.js'
 import type {MetaReading} from '../../../meta/reading.js'
 import {type PreparedAction, recordChange} from './prepared-action.js'
 import {registrationOf} from './registered.js'
@@ -17,8 +17,7 @@ export async function forgetRouter(meta: MetaReading, address: string): Promise<
   const {keys} = meta
   const key = keys.startedRouter(address)
   const [before, registered] = [await meta.get(key), await registrationOf(meta, address)]
-  if (before === null)
-    throw new CodedError('NOT_FOUND', sentence`no router was started at ${address}`, {hint: 'vearchctl router list'})
+  if (before === null) throw notFound(sentence`no router was started at ${address}`, 'vearchctl router list')
   if (registered !== null) {
     throw refused(
       sentence`the router at ${address} is registered`,

@@ -2,7 +2,7 @@
 
 import {sentence} from '../../../entity/sentence.js'
 import {withoutScheme} from '../../../entity/server.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse, notFound} from '../../../errors/coded-error.js'
 import {diagnose} from '../../diagnosis/diagnose.js'
 import {type Cause, cause, evidence, type Finding, recordEvidence} from '../../diagnosis/finding.js'
 import {texts} from '../../messages/message.js'
@@ -51,8 +51,7 @@ export function whyProcess(snapshot: ClusterSnapshot, name: string): Cause {
 export function processNamed(snapshot: ClusterSnapshot, name: string): ObservedProcess {
   const [found, other] = observedProcesses(snapshot).filter(({line}) => line.name === name || line.address === name)
   const hint = 'vearchctl node list --live'
-  if (found === undefined) throw new CodedError('NOT_FOUND', sentence`no master or router is called ${name}`, {hint})
-  if (other !== undefined)
-    throw new CodedError('USAGE', sentence`a master and a router are called ${name}: add the port`, {hint})
+  if (found === undefined) throw notFound(sentence`no master or router is called ${name}`, hint)
+  if (other !== undefined) throw misuse(sentence`a master and a router are called ${name}: add the port`, hint)
   return found
 }

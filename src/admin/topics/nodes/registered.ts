@@ -4,7 +4,7 @@ import {isoTime} from '../../../entity/date.js'
 import {type NodeId, nodeId} from '../../../entity/ids.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Server} from '../../../entity/server.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, misuse, notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
@@ -57,14 +57,12 @@ export async function nodeNamed(session: Session, name: number | string | undefi
   const byAddress = new Map(known.map(([id, {ip, rpc_port}]) => [hostPort(ip, rpc_port), {id, ip}]))
   const found = [...byAddress].filter(([address, {ip}]) => name === address || name === ip)
   const [first, second] = found
-  if (first === undefined)
-    throw new CodedError('NOT_FOUND', sentence`no partition server has the address ${name}`, {
-      hint: 'vearchctl node list',
-    })
+  if (first === undefined) throw notFound(sentence`no partition server has the address ${name}`, 'vearchctl node list')
   if (second === undefined) return first[1].id
-  throw new CodedError('USAGE', sentence`several partition servers have the address ${name}`, {
-    hint: sentence`available: ${found.map(([address]) => address).join(', ')}`,
-  })
+  throw misuse(
+    sentence`several partition servers have the address ${name}`,
+    sentence`available: ${found.map(([address]) => address).join(', ')}`,
+  )
 }
 
 /** Errors: NOT_FOUND if neither a live nor a failed server has this id. */
@@ -72,9 +70,7 @@ export async function requireNode(meta: MetaReading, id: NodeId): Promise<void> 
   const {keys} = meta
   const records = await Promise.all([meta.get(keys.server(id)), meta.get(keys.failServer(id))])
   if (records.some((kv) => kv !== null)) return
-  throw new CodedError('NOT_FOUND', sentence`node ${id} does not exist (${sourceOf(meta)})`, {
-    hint: 'vearchctl node list',
-  })
+  throw notFound(sentence`node ${id} does not exist (${sourceOf(meta)})`, 'vearchctl node list')
 }
 
 function absent(id: NodeId, metadata: Metadata): never {

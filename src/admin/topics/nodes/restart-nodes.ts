@@ -13,7 +13,7 @@ import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-wor
 import {assertOwnData} from '../../../env/process/data-owner.js'
 import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {CodedError, misuse, refused} from '../../../errors/coded-error.js'
 import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -105,9 +105,10 @@ async function placeOfNode(session: Session, id: NodeId, snapshot: ClusterSnapsh
   const started = snapshot.metadata.startedServers.get(id)?.value
   const place = started === undefined || started.unit !== undefined ? null : await placeHere(started)
   if (place !== null) return place
-  throw new CodedError('USAGE', sentence`node ${id} runs on another machine, or was started by another program`, {
-    hint: restartCommand(id, snapshot),
-  })
+  throw misuse(
+    sentence`node ${id} runs on another machine, or was started by another program`,
+    restartCommand(id, snapshot),
+  )
 }
 
 /**

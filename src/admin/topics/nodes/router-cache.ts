@@ -1,6 +1,6 @@
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {misuse} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import {MasterCalls} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
@@ -16,8 +16,7 @@ export interface CachedSpace {
 /** Compares the cached definition of a space in all routers that the target names. Errors: USAGE. */
 export async function routerCache(session: Session, db: string, space: string): Promise<Listing<CachedSpace>> {
   const {connections, target, signal} = session
-  if (target.routers === null)
-    throw new CodedError('USAGE', sentence`--router is missing`, {hint: sentence`example: --router 10.0.0.8:9001`})
+  if (target.routers === null) throw misuse(sentence`--router is missing`, sentence`example: --router 10.0.0.8:9001`)
   const [routers, access] = await Promise.all([connections.routerUrls(target.routers), connections.httpAccess()])
   const path = cachePath(db, space)
   const found: {router: string; value: unknown}[] = []

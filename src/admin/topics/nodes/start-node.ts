@@ -19,7 +19,7 @@ import {openLog} from '../../../env/process/log-file.js'
 import {OwnProcess, type StartedWith} from '../../../env/process/own-process.js'
 import {packageRoot} from '../../../env/process/package-root.js'
 import {takeConnections} from '../../../env/process/worker-process.js'
-import {CodedError, isError} from '../../../errors/coded-error.js'
+import {CodedError, isError, misuse} from '../../../errors/coded-error.js'
 import type {NodeStep, NodeWait} from '../../../node/cluster-node.js'
 import {readConfig} from '../../session/config/read-config.js'
 import {logStem} from './log-name.js'
@@ -194,9 +194,7 @@ export async function effectiveConfig(
 function mastersWith(masters: readonly MasterConfig[], {instead, masterName}: StartRequest): readonly MasterConfig[] {
   if (Object.keys(instead.master).length === 0) return masters
   if (masters.length > 1 && masterName === null) {
-    throw new CodedError('USAGE', '--api-port needs a single master, but the configuration has several', {
-      hint: 'choose one with --name',
-    })
+    throw misuse('--api-port needs a single master, but the configuration has several', 'choose one with --name')
   }
   return masters.map((each) => (masters.length === 1 || each.name === masterName ? {...each, ...instead.master} : each))
 }

@@ -12,7 +12,7 @@ import type {NodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
 import {openFilesOf} from '../../../env/process/directory-claim.js'
 import {askToStop, directoriesOf, findHolder, holderOf} from '../../../env/process/directory-lock.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {CodedError, notFound, refused} from '../../../errors/coded-error.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
@@ -52,9 +52,10 @@ export async function runningNode(
 ): Promise<NodeProcess> {
   const holder = await findHolder(directory)
   if (holder === null) {
-    throw new CodedError('NOT_FOUND', sentence`no running server on this machine uses ${directory}`, {
-      hint: 'run this on the machine of the server, with its --conf or --data-dir',
-    })
+    throw notFound(
+      sentence`no running server on this machine uses ${directory}`,
+      'run this on the machine of the server, with its --conf or --data-dir',
+    )
   }
   const {pid, isCertain} = holder
   if (!isCertain) {
@@ -71,14 +72,15 @@ export async function runningNode(
  */
 export async function namedProcess(session: Session, pidFile: string, snapshot: ClusterSnapshot): Promise<NodeProcess> {
   const text = (await readText(session.env.disk, pidFile)).trim()
-  if (!/^[1-9]\d*$/.test(text)) throw new CodedError('NOT_FOUND', sentence`${pidFile} contains no process id`)
+  if (!/^[1-9]\d*$/.test(text)) throw notFound(sentence`${pidFile} contains no process id`)
   const pid = Number(text)
   const directories = await directoriesOf(pid)
   const running = await localProcess(session, {pid, directories}, snapshot)
   if (running.nodes.length > 0) return running
-  throw new CodedError('NOT_FOUND', sentence`process ${pid} in ${pidFile} is not a partition server on this machine`, {
-    hint: 'it may have exited; find the server by its data directory: --data-dir DIR',
-  })
+  throw notFound(
+    sentence`process ${pid} in ${pidFile} is not a partition server on this machine`,
+    'it may have exited; find the server by its data directory: --data-dir DIR',
+  )
 }
 
 async function localProcess(

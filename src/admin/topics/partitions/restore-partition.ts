@@ -11,7 +11,7 @@ import {damagedLog, type PartitionInfo} from '../../../entity/report.js'
 import {type Sentence, sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {identityOf, type Space} from '../../../entity/space.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {CodedError, notFound, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {Candidates} from '../../diagnosis/placement/candidates.js'
@@ -98,7 +98,7 @@ export async function preparePartitionRestore(
       nodesReporting(observed, damagedLog).length > 2
         ? sentence`vearchctl partitions restore ${partition} --empty puts the damaged replicas there; then run this command again`
         : sentence`restore a backup of its space, or let it begin without documents: vearchctl partitions restore ${partition} --empty`
-    throw new CodedError('NOT_FOUND', detail, {hint})
+    throw notFound(detail, hint)
   }
   const target = copy?.node ?? node ?? emptyPlace(snapshot, observed)
   const source =
@@ -181,9 +181,7 @@ function emptyPlace(snapshot: ClusterSnapshot, observed: ObservedPartition): Nod
     ...new Candidates(snapshot).forReplica(observed),
   ]
   if (node !== undefined) return node
-  throw new CodedError('NOT_FOUND', sentence`no server can take a replica of partition ${observed.id}`, {
-    hint: 'vearchctl node list',
-  })
+  throw notFound(sentence`no server can take a replica of partition ${observed.id}`, 'vearchctl node list')
 }
 
 /** A server that is away may return with everything. */

@@ -1,7 +1,7 @@
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Disk} from '../../../env/disk.js'
 import {holderOf} from '../../../env/process/directory-lock.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, notFound} from '../../../errors/coded-error.js'
 import {type VerifiedFile, verifyDirectory} from '../../../ps/recovery/verification.js'
 import {raftDirectory} from '../../../ps/server/node-identity.js'
 import type {Listing} from '../../session/listing.js'
@@ -26,7 +26,7 @@ export async function verifyDisks(
   const warnings: Text[] = []
   for (const root of directories) {
     const before = rows.length
-    if (!(await disk.exists(root))) throw new CodedError('NOT_FOUND', sentence`directory ${root} does not exist`)
+    if (!(await disk.exists(root))) throw notFound(sentence`directory ${root} does not exist`)
     await assertAtRest(root)
     for await (const file of verifyDirectory(disk, root)) {
       signal.throwIfAborted()

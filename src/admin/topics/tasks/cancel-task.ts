@@ -2,7 +2,7 @@ import {stringifyJson} from '../../../entity/json.js'
 import type {RunningPlan} from '../../../entity/routine.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, isError, refused} from '../../../errors/coded-error.js'
+import {type CodedError, isError, notFound, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import {ignoreEnded} from '../../plan/apply-plan.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -67,5 +67,5 @@ export async function prepareCancel(session: Session, id: string): Promise<Prepa
 }
 
 function notRunning(id: string): CodedError {
-  return new CodedError('NOT_FOUND', sentence`no task ${id} is running`, {hint: 'vearchctl tasks list'})
+  return notFound(sentence`no task ${id} is running`, 'vearchctl tasks list')
 }

@@ -1,6 +1,6 @@
 import {isZvecInstalled, zvecPackage} from '../../../conversion/zvec-reader.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {notFound} from '../../../errors/coded-error.js'
 import {formatsOnDisk, storedFormats} from '../../../ps/server/stored-formats.js'
 import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
@@ -17,7 +17,7 @@ export async function checkUpgrade(
   const {disk} = session.env
   for (const directory of directories) {
     if (await disk.exists(directory)) continue
-    throw new CodedError('NOT_FOUND', sentence`data directory ${directory} does not exist on this machine`)
+    throw notFound(sentence`data directory ${directory} does not exist on this machine`)
   }
   const snapshot = await collectSnapshot(session)
   const processes = session.isLive && namesServers(session) ? await serverProcesses(session, snapshot) : []

@@ -1,6 +1,6 @@
 /** One sample of a capture, as a row of its timeline. */
 import {sentence} from '../../../../entity/sentence.js'
-import {CodedError} from '../../../../errors/coded-error.js'
+import {notFound} from '../../../../errors/coded-error.js'
 import {keyValuesIn} from '../../../../meta/offline/meta-backup.js'
 import {sampledStates} from '../../../../meta/offline/samples.js'
 import {type HealthWord, healthOf} from '../../../diagnosis/health/health.js'
@@ -52,7 +52,5 @@ export async function captureIn(
 ): Promise<{readonly header: Header; readonly captured: Captured}> {
   const header = await bundleHeader(env.disk, path, target)
   if (header?.capture !== undefined) return {header, captured: header.capture}
-  throw new CodedError('NOT_FOUND', sentence`${path} was not made by a capture`, {
-    hint: 'vearchctl debug capture start',
-  })
+  throw notFound(sentence`${path} was not made by a capture`, 'vearchctl debug capture start')
 }

@@ -6,7 +6,7 @@ import {sentence} from '../../../../entity/sentence.js'
 import type {Disk} from '../../../../env/disk.js'
 import {createPrivately} from '../../../../env/files/private-file.js'
 import {askToStop, type DirectoryLock, holderOf} from '../../../../env/process/directory-lock.js'
-import {CodedError, refused} from '../../../../errors/coded-error.js'
+import {misuse, notFound, refused} from '../../../../errors/coded-error.js'
 import {Keys} from '../../../../meta/keys.js'
 import {backupLines, keyValuesIn} from '../../../../meta/offline/meta-backup.js'
 import {lastSampledState} from '../../../../meta/offline/samples.js'
@@ -31,18 +31,18 @@ export async function captureToStop(session: Session, named: string | null): Pro
   const id = named ?? (await onlyOpenId(session))
   const capture = (await storedCaptures(session)).find(({request}) => request.id === id)
   if (capture !== undefined) return capture
-  throw new CodedError('NOT_FOUND', sentence`capture ${id} does not exist`, {hint: 'vearchctl debug capture status'})
+  throw notFound(sentence`capture ${id} does not exist`, 'vearchctl debug capture status')
 }
 
 async function onlyOpenId(session: Session): Promise<string> {
   const open = (await listCaptures(session)).filter(({state}) => state !== 'ended')
   const [first] = open
-  if (first === undefined)
-    throw new CodedError('NOT_FOUND', sentence`no capture is running`, {hint: 'vearchctl debug capture status'})
+  if (first === undefined) throw notFound(sentence`no capture is running`, 'vearchctl debug capture status')
   if (open.length === 1) return first.id
-  throw new CodedError('USAGE', sentence`${open.length} captures are running`, {
-    hint: sentence`choose one of ${open.map(({id}) => id).join(', ')}`,
-  })
+  throw misuse(
+    sentence`${open.length} captures are running`,
+    sentence`choose one of ${open.map(({id}) => id).join(', ')}`,
+  )
 }
 
 /**
@@ -86,7 +86,7 @@ async function bundleCapture(disk: Disk, capture: Capture, ended: CaptureEnd): P
   const {id, cluster, place, file, startedAt, everyMs} = capture.request
   const samples = await samplesOf(disk, capture)
   const last = lastSampledState(samples)
-  if (last === null) throw new CodedError('NOT_FOUND', sentence`capture ${id} ended before its first successful sample`)
+  if (last === null) throw notFound(sentence`capture ${id} ended before its first successful sample`)
   const {sample, parts, revision} = last
   const reading = new ContentReading(new Keys(cluster), place, {revision, kvs: keyValuesIn(parts)})
   const captured: Captured = {startedAt, everyMs, ended, samples}

@@ -3,7 +3,7 @@
 import {FieldType} from '../../../../entity/field.js'
 import {isObject, parseJson} from '../../../../entity/json.js'
 import {sentence, type Text} from '../../../../entity/sentence.js'
-import {CodedError} from '../../../../errors/coded-error.js'
+import {misuse} from '../../../../errors/coded-error.js'
 import type {MasterCalls} from '../../../session/master-calls.js'
 import type {BuiltDocument} from '../document-builder.js'
 import type {DocumentField, DocumentSchema, EmbeddingSpec} from '../document-schema.js'
@@ -41,22 +41,19 @@ export async function missingVectorField(
     if ((wish.model ?? spec.model) === spec.model && (url === undefined || spec.url !== undefined)) continue
     const detail = sentence`the space embeds ${spec.fields.join(',')} with ${spec.model} (${spec.url ?? 'local'})`
     const hint = sentence`vectors of two models cannot be compared: import into another space, or drop the vector field first`
-    throw new CodedError('USAGE', detail, {hint})
+    throw misuse(detail, hint)
   }
   if (present.length > 0 || (from ?? wish.model ?? url) === undefined) return null
-  if (from === undefined) throw new CodedError('USAGE', sentence`--model and --embed-url need --embed FIELD`)
+  if (from === undefined) throw misuse(sentence`--model and --embed-url need --embed FIELD`)
   const texts = fields.filter(({type}) => type === FieldType.string).map(({name}) => name)
   const wrong = from.find((name) => !texts.includes(name))
   if (wrong !== undefined) {
-    throw new CodedError('USAGE', sentence`--embed: there is no text field ${wrong}`, {
-      hint: sentence`the text fields are ${texts.join(', ')}`,
-    })
+    throw misuse(sentence`--embed: there is no text field ${wrong}`, sentence`the text fields are ${texts.join(', ')}`)
   }
   const name = `${from.at(-1)}_vector`
   if (fields.some((field) => field.name === name))
-    throw new CodedError('USAGE', sentence`--embed needs the name ${name} for its vectors, and another field has it`)
-  if (url !== undefined && wish.model === undefined)
-    throw new CodedError('USAGE', sentence`--embed-url needs --model NAME`)
+    throw misuse(sentence`--embed needs the name ${name} for its vectors, and another field has it`)
+  if (url !== undefined && wish.model === undefined) throw misuse(sentence`--embed-url needs --model NAME`)
   const embedding = {
     fields: from,
     model: wish.model ?? localModelDefault,

@@ -10,7 +10,7 @@
  * these, `text-chunks.ts` and `text-files.ts` make documents of a folder.
  */
 import {sentence, type Text} from '../../../../entity/sentence.js'
-import {CodedError, refused} from '../../../../errors/coded-error.js'
+import {misuse, refused} from '../../../../errors/coded-error.js'
 import type {EmbeddingSpec} from '../document-schema.js'
 import {endpointModel} from './endpoint-model.js'
 import {localModel} from './local-model.js'
@@ -40,7 +40,7 @@ export class Embedder {
   /** Errors: those of `embed`; USAGE if the model refuses the text. */
   async vectorOf(text: string): Promise<number[]> {
     const [result = {refusal: ''}] = await this.embed([text])
-    if ('refusal' in result) throw new CodedError('USAGE', result.refusal)
+    if ('refusal' in result) throw misuse(result.refusal)
     return Array.from(result.vector)
   }
 

@@ -4,7 +4,7 @@ import {isObject, type JsonObject} from '../../../../entity/json.js'
 import {sentence, type Text} from '../../../../entity/sentence.js'
 import {BackOff} from '../../../../env/tasks/back-off.js'
 import {withTimeout} from '../../../../env/tasks/with-timeout.js'
-import {CodedError} from '../../../../errors/coded-error.js'
+import {CodedError, misuse} from '../../../../errors/coded-error.js'
 import {objectOrNull, objectsAmong} from '../../../session/loose-json.js'
 import type {EmbeddingModel, ModelOptions, ModelResult} from './model.js'
 
@@ -26,7 +26,7 @@ export function endpointUrl(given: string): string {
     return url.href.replace(/(?:\/embeddings)?\/*$/, '')
   }
   const detail = sentence`the address of an endpoint begins with http:// or https://, and has no account and no parameters`
-  throw new CodedError('USAGE', detail, {hint: sentence`example: ${openAiUrl}, with the key in OPENAI_API_KEY`})
+  throw misuse(detail, sentence`example: ${openAiUrl}, with the key in OPENAI_API_KEY`)
 }
 
 interface Answer {

@@ -2,7 +2,7 @@
 import {createRequire} from 'node:module'
 import {resolve} from 'node:path'
 import {sentence} from '../../../../entity/sentence.js'
-import {CodedError} from '../../../../errors/coded-error.js'
+import {CodedError, notFound} from '../../../../errors/coded-error.js'
 import type {EmbeddingModel, ModelOptions, ModelResult} from './model.js'
 
 const packageName = '@huggingface/transformers'
@@ -69,7 +69,8 @@ function transformers(): () => Transformers {
       // It is not installed there.
     }
   }
-  throw new CodedError('NOT_FOUND', sentence`a local model needs the package ${packageName}`, {
-    hint: sentence`add it: npm install --no-save --ignore-scripts ${packageName}`,
-  })
+  throw notFound(
+    sentence`a local model needs the package ${packageName}`,
+    sentence`add it: npm install --no-save --ignore-scripts ${packageName}`,
+  )
 }

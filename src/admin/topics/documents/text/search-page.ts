@@ -9,7 +9,7 @@ import {pipeline} from 'node:stream/promises'
 import {isObject} from '../../../../entity/json.js'
 import {limits} from '../../../../entity/limits.js'
 import {sentence} from '../../../../entity/sentence.js'
-import {CodedError, paramError, toCodedError} from '../../../../errors/coded-error.js'
+import {CodedError, notFound, paramError, toCodedError} from '../../../../errors/coded-error.js'
 import {App, closeApp, listen} from '../../../../http/app.js'
 import {paramFault} from '../../../../http/envelope.js'
 import type {Exchange} from '../../../../http/exchange.js'
@@ -39,9 +39,10 @@ export async function serveSearchPage(
   const tls = await session.connections.httpTls()
   const {status} = await httpCall(`${router}/ui`, {method: 'GET', headers: {}, body: null, tls, signal: session.signal})
   if (status !== 200) {
-    throw new CodedError('NOT_FOUND', sentence`the router ${router} has no web page`, {
-      hint: sentence`routers of vearchctl node start have one, unless router.ui is false`,
-    })
+    throw notFound(
+      sentence`the router ${router} has no web page`,
+      sentence`routers of vearchctl node start have one, unless router.ui is false`,
+    )
   }
   // A missing model or key is reported here, where it can be mended.
   for (const embedder of embedders.values()) await embedder.vectorOf('text')

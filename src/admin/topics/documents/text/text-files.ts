@@ -8,7 +8,7 @@ import {createHash} from 'node:crypto'
 import {basename, dirname, join, relative, resolve} from 'node:path'
 import {sentence} from '../../../../entity/sentence.js'
 import type {Disk} from '../../../../env/disk.js'
-import {CodedError, tolerating} from '../../../../errors/coded-error.js'
+import {misuse, tolerating} from '../../../../errors/coded-error.js'
 import {openBytes, unreadable} from '../../../../formats/file-bytes.js'
 import {textOfFile} from '../../../../formats/file-text.js'
 import type {Row} from '../../../../formats/row-source.js'
@@ -106,8 +106,7 @@ export async function readTextFiles(
   paths: readonly string[],
   {encoding, format}: {readonly encoding: string | null; readonly format: string | null},
 ): Promise<TextFiles> {
-  if (paths.includes('-'))
-    throw new CodedError('USAGE', sentence`chunks need the name of their file, and the standard input has none`)
+  if (paths.includes('-')) throw misuse(sentence`chunks need the name of their file, and the standard input has none`)
   const pathBySource = new Map<string, string>()
   const roots: {name: string; path: string}[] = []
   const others: string[] = []
@@ -120,9 +119,10 @@ export async function readTextFiles(
       const source = join(root, relative(path, file))
       const other = pathBySource.get(source) ?? file
       if (resolve(other) !== resolve(file)) {
-        throw new CodedError('USAGE', sentence`${other} and ${file} would both have the source ${source}`, {
-          hint: sentence`run the command in a folder that contains both`,
-        })
+        throw misuse(
+          sentence`${other} and ${file} would both have the source ${source}`,
+          sentence`run the command in a folder that contains both`,
+        )
       }
       const isText = isFile || markdownName.test(file) || plainTextName.test(file)
       if (isText) pathBySource.set(source, file)
@@ -130,9 +130,10 @@ export async function readTextFiles(
       hasText ||= isText
     }
     if (hasText) continue
-    throw new CodedError('USAGE', sentence`${path} has no files of Markdown or plain text`, {
-      hint: sentence`a folder is read for .md, .markdown, .mdx, .txt and .text; name other files one by one`,
-    })
+    throw misuse(
+      sentence`${path} has no files of Markdown or plain text`,
+      sentence`a folder is read for .md, .markdown, .mdx, .txt and .text; name other files one by one`,
+    )
   }
   const chunks: SourcedChunk[] = []
   const inUnicode: string[] = []
@@ -180,9 +181,10 @@ async function contentOf(disk: Disk, path: string, encoding: string | null, leng
     for await (const piece of textOfFile(file, encoding)) {
       content += piece
       if (content.length <= lengthMax) continue
-      throw new CodedError('USAGE', sentence`with ${path}, the text has more than ${charactersMax} characters`, {
-        hint: sentence`import it in parts, one folder at a time`,
-      })
+      throw misuse(
+        sentence`with ${path}, the text has more than ${charactersMax} characters`,
+        sentence`import it in parts, one folder at a time`,
+      )
     }
     return content
   } finally {
