@@ -9,6 +9,7 @@ import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {addressIn, portState} from '../../env/net/port-state.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {isError} from '../../errors/coded-error.js'
 import {etcdQuota} from '../../meta/etcd-quota.js'
 import type {MetaReading} from '../../meta/reading.js'
@@ -119,7 +120,8 @@ async function observe(
     portState: (address: string) => portState(addressIn(address), portTimeoutMs),
     speaksTls: async (address: string) => {
       const {presentedExpiry} = await import('../../env/net/certificate.js')
-      return (await presentedExpiry(addressIn(address), {}, AbortSignal.timeout(portTimeoutMs))) !== null
+      const shake = async (until: AbortSignal) => (await presentedExpiry(addressIn(address), {}, until)) !== null
+      return withTimeout({clock: env.clock}, portTimeoutMs, shake)
     },
     ...(isPatient ? {patienceMs: () => retryTimeoutMs(session)} : {}),
     storeEndpoints: isLive ? await connections.etcdEndpoints() : [],
