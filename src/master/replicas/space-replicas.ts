@@ -23,9 +23,13 @@ export function withReplicas(space: Space, change: ReplicaChange, voters: readon
     : after
 }
 
-/** The partitions that have another number of replicas, including those that a change of partitions is making. */
+/**
+ * The partitions that have another number of replicas, including those that a change of partitions is making. If the space
+ * is on its way to another number, a partition that is beyond that number does not count.
+ */
 export function withOtherReplicaCount(space: Space, wanted: number): PartitionId[] {
-  return everyPartition(space).flatMap(({id, replicas = []}) => (replicas.length === wanted ? [] : [id]))
+  const isThere = (count: number) => count === wanted || (count - wanted) * (wanted - space.replica_num) > 0
+  return everyPartition(space).flatMap(({id, replicas = []}) => (isThere(replicas.length) ? [] : [id]))
 }
 
 /** Whether the space already is as `withReplicas` would make it. */
