@@ -1,5 +1,5 @@
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, notFound} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
@@ -14,7 +14,7 @@ const action = 'requests kill'
 export async function prepareKill(session: Session, id: string): Promise<PreparedAction<ListedRequest>> {
   const {rows, warnings} = await listRunning(session)
   const request = rows.find((each) => each.id === id)
-  if (request === undefined) throw notFound(id, warnings)
+  if (request === undefined) throw notRunning(id, warnings)
   const {route, space, client, ms} = request
   const on = space === null ? '' : ` on ${space}`
   const from = client === null ? '' : ` from ${client}`
@@ -31,7 +31,7 @@ async function killRequest(session: Session, writer: GuardedWriter, id: string):
     askMasters(session, pathOf(id), {method: 'DELETE'}),
   )
   const rows = requestsIn(value.data)
-  if (rows.length === 0) throw notFound(id, unheardWarnings(value.data))
+  if (rows.length === 0) throw notRunning(id, unheardWarnings(value.data))
   return {rows, source: `master ${value.master}`, warnings: []}
 }
 
@@ -39,11 +39,9 @@ function pathOf(id: string): string {
   return `/requests/${encodeURIComponent(id)}`
 }
 
-function notFound(id: string, unheard: readonly Text[]): CodedError {
+function notRunning(id: string, unheard: readonly Text[]): CodedError {
   if (unheard.length === 0) {
-    return new CodedError('NOT_FOUND', sentence`request ${id} is not running`, {
-      hint: sentence`it may have ended; see vearchctl requests list`,
-    })
+    return notFound(sentence`request ${id} is not running`, sentence`it may have ended; see vearchctl requests list`)
   }
   return new CodedError('SERVICE_UNAVAILABLE', sentence`request ${id} was not found, but not all nodes responded`, {
     hint: sentence`try again later: ${unheard.join('; ')}`,
