@@ -41,6 +41,11 @@ export function withPartitions(space: Space, partitions: readonly Partition[], r
   }
 }
 
+/** The next version of a space that has given up documents. */
+export function withDiscard(space: Space): Space {
+  return {...space, version: space.version + 1, discards: (space.discards ?? 0) + 1}
+}
+
 /** The space in another db, which each of its partitions names too. */
 export function inDb(space: Space, db_id: DbId): Space {
   const moved = (partitions: readonly Partition[]) => partitions.map((partition) => ({...partition, db_id}))

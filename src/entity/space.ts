@@ -11,8 +11,6 @@ export interface PartitionRange {
 export interface PartitionRule {
   /** How often documents have moved because a range was divided. Vearch does not have it. */
   readonly divisions?: number
-  /** How often a range was dropped. Vearch does not have it. */
-  readonly drops?: number
   readonly type: string
   readonly field?: string
   /** The number of ranges. */
@@ -108,6 +106,8 @@ export interface Space {
   readonly space_properties: Readonly<Record<string, SpaceProperty>>
   /** Absent until a field is added, dropped or widened. Vearch does not have this key. */
   readonly field_changes?: FieldChanges
+  /** How often documents were given up without a log entry: a range was dropped, or a partition restored. Not in Vearch. */
+  readonly discards?: number
   /** Milliseconds between two rounds of background indexing; a negative value turns them off. */
   readonly refresh_interval?: number
   readonly enable_id_cache?: boolean

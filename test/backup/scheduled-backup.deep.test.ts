@@ -382,6 +382,49 @@ test.each([
   expect(body.error?.message).toContain('its partitions changed')
 })
 
+test('a restore does not claim the seconds whose writes a forced restore of a partition has lost', async ({
+  onTestFinished,
+}) => {
+  const own = await TestCluster.start({ps: 3})
+  onTestFinished(() => own.stop())
+  await own.createSpace({name: 's', partition_num: 1, replica_num: 3, dimension: 2})
+  const run = async (...words: string[]) => (await runJson([...words, '--conf', own.conf, '--yes'])).body
+  const write = async (_id: string) => {
+    const request = {db_name: 'db', space_name: 's', documents: [{_id, v: [1, 2]}]}
+    const isWritten = async () =>
+      Object((await own.request('POST', '/document/upsert', request, {quiet: true})).body.data).total === 1
+    await until(`${_id} is written`, isWritten)
+  }
+  const place = join(home, 'forced')
+  await mkdir(place)
+  const reaches = async (second: number) => {
+    const {data = []} = await run('backup', 'list', 'db/s', '--from', place)
+    return data.some((row) => Date.parse(String(row.until)) >= second * 1_000)
+  }
+  await write('kept')
+  await run('backup', 'schedule', 'db/s', '--to', place, '--log-every=1s')
+  const first = await nextSecond()
+  await until('the log is shipped', () => reaches(first), 60_000, 300)
+  // While the storage is a file, nothing more is shipped.
+  await rename(place, `${place}-away`)
+  await writeFile(place, '')
+  const [left, ...lost] = own.servers
+  await left?.process.end()
+  await write('lost')
+  const second = await nextSecond()
+  await Promise.all(lost.map(({process}) => process.end('SIGKILL')))
+  left?.process.start()
+  const isRestored = async () => (await run('partitions', 'restore', '1', '--force=down')).ok
+  await until('the replica that is left leads', isRestored, 60_000, 500)
+  expect((await run('space', 'replicas', 'set', 'db/s', '1')).error).toBeUndefined()
+  await rm(place)
+  await rename(`${place}-away`, place)
+  const last = await nextSecond()
+  await until('the log is shipped again', () => reaches(last), 120_000, 300)
+  const {error} = await run('backup', 'restore', 'db/s', '--from', place, '--as', 'db/t', '--at', secondText(second))
+  expect(error?.message).toContain('were restored')
+})
+
 test('a schedule is moved away from a bucket that hangs', async ({onTestFinished}) => {
   const s3 = await S3Mock.start()
   onTestFinished(() => s3.stop())

@@ -37,8 +37,8 @@ export interface LogRun {
   /** Increases from run to run. */
   readonly id: number
   readonly layout: string
-  /** `partition_rule.drops`. The layout is the same after a range was added and dropped, or dropped and undeleted. */
-  readonly drops?: number | undefined
+  /** `Space.discards`. Neither the layout nor the logs show that a range came and went, or that a partition lost entries. */
+  readonly discards?: number | undefined
   readonly fieldsVersion: number
   /** By partition id. */
   readonly tracks: Readonly<Record<string, LogTrack>>

@@ -85,8 +85,8 @@ export class ShippedLog {
   }
 
   async #begin(id: number, space: Space, call: Call): Promise<LogRun> {
-    const [layout, drops] = [partitionLayout(space), space.partition_rule?.drops]
-    const run = {id, layout, drops, fieldsVersion: fieldsVersionOf(space), tracks: {}, holes: []}
+    const [layout, fieldsVersion] = [partitionLayout(space), fieldsVersionOf(space)]
+    const run = {id, layout, discards: space.discards, fieldsVersion, tracks: {}, holes: []}
     const tracks = await onAll(space.partitions, call, async (partition, own) => {
       const {position, timeMs} = await this.#ask(run, space, partition, own)
       return [partition.id, {after: position.index, sinceMs: timeMs, ...position}] as const
@@ -106,9 +106,10 @@ export class ShippedLog {
     })
     // Read afterwards, this proves that no other partition had documents of the space at the times that were answered.
     const now = await this.#current(space, call)
-    if (partitionLayout(now) === run.layout && now.partition_rule?.drops === run.drops)
+    if (partitionLayout(now) === run.layout && now.discards === run.discards)
       return {run, failure: firstFailure(outcomes)}
-    return {run: {...before, ended: 'the space was replaced, or its partitions changed'}, failure: null}
+    const ended = 'the space was replaced, or its partitions changed or were restored'
+    return {run: {...before, ended}, failure: null}
   }
 
   #ask({id, fieldsVersion, tracks}: LogRun, space: Space, partition: Partition, call: Call) {

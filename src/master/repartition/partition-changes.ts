@@ -7,7 +7,7 @@
  * grace period, its removal record.
  */
 import type {PartitionId} from '../../entity/ids.js'
-import {partitionChangeUnderWay, withPartitions} from '../../entity/partition-change.js'
+import {partitionChangeUnderWay, withDiscard, withPartitions} from '../../entity/partition-change.js'
 import {inOrder, newRangesFault, partitionsTotalMax, rangeParts} from '../../entity/partition-rule.js'
 import type {PartitionChange, PartitionRange, PartitionRule, Space} from '../../entity/space.js'
 import {partitionNumMax} from '../../entity/space-request.js'
@@ -157,10 +157,7 @@ export class PartitionChanges {
         throw paramError(`partition name [${range}] is the only range left; to remove it, delete the space`)
       const dropped = space.partitions.filter((one) => one.name === range)
       const left = space.partitions.filter((one) => one.name !== range)
-      const after = {
-        ...withPartitions(space, left, {...rule, ranges, drops: (rule.drops ?? 0) + 1}),
-        version: space.version + 1,
-      }
+      const after = withDiscard(withPartitions(space, left, {...rule, ranges}))
       const kept = {...space, partitions: dropped}
       const {value: db} = await findDb(this.dependencies, dbName, call)
       const removal = isKept

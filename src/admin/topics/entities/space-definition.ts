@@ -23,7 +23,7 @@ const settings = [
 export function spaceDefinition(space: Pick<Space, 'fields'> & Partial<Space>): SpaceDefinition {
   const {fields, partition_rule: rule} = space
   const indexes = separateIndexes(space)
-  const {divisions: _, drops: __, partitions: ___, ...ownRule} = rule ?? {type: '', ranges: []}
+  const {divisions: _, partitions: __, ...ownRule} = rule ?? {type: '', ranges: []}
   return {
     ...Object.fromEntries(settings.flatMap((key) => (key in space ? [[key, (space as Json)[key]]] : []))),
     fields,

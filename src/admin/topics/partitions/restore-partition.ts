@@ -6,6 +6,7 @@
 
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {stringifyJson} from '../../../entity/json.js'
+import {withDiscard} from '../../../entity/partition-change.js'
 import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import {damagedLog, type PartitionInfo} from '../../../entity/report.js'
 import {type Sentence, sentence} from '../../../entity/sentence.js'
@@ -267,5 +268,5 @@ function placedOn({value}: KeyValue, id: PartitionId, node: NodeId): Space | nul
   const space = decodeRecord<Space>(value)
   if (!space.partitions.some((partition) => partition.id === id)) return null
   // If the metadata is lost, the version tells this record from those of the abandoned replicas.
-  return {...withPlacement(space, id, [node]), version: space.version + 1}
+  return withDiscard(withPlacement(space, id, [node]))
 }
