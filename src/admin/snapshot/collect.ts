@@ -181,12 +181,13 @@ async function askProcess<T>(
   }
   const first = await askOnce(asking)
   if (first.answered) return first
-  // With TLS, a healthy process hangs up on a request that does not fit, and its RPC port waits in silence for a handshake.
   const {noAnswer, source} = first
+  // A healthy process with other TLS settings hangs up, as another program would.
   const isRefused = noAnswer.isTaken || (isThere(noAnswer) && noAnswer.detail.includes('certificate'))
   if (isRefused && (await asking.speaksTls?.(address))) return withTlsMismatch(noAnswer, source)
   const retryMs = isThere(noAnswer) ? (asking.patienceMs?.() ?? 0) : 0
   if (retryMs <= 0) return first
+  // A partition server with TLS waits in silence for a handshake, as a frozen one would.
   const isPlain = source.from === 'node' && asking.certificates === undefined
   const [second, lacksTls] = await Promise.all([
     askOnce({...asking, nodeTimeoutMs: retryMs}),

@@ -11,7 +11,6 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition} from '../../entity/partition.js'
 import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {isUnderWay} from '../../entity/replica-change.js'
-import type {ServerStats} from '../../entity/report.js'
 import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, paramError, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
@@ -21,7 +20,7 @@ import {requireSettled} from '../repartition/partition-changes.js'
 import type {FailServers} from '../servers/fail-servers.js'
 import {statsOfServers} from '../servers/partition-servers.js'
 import {type AntiAffinity, eligibilityOf, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
-import {withRoomFor} from '../spaces/room.js'
+import {type RoomCheck, roomCheckOf} from '../spaces/room.js'
 import type {ReplicaChanges} from './replica-changes.js'
 import type {WantedChange} from './replica-guards.js'
 
@@ -119,15 +118,15 @@ export class ServerRecovery {
     const now = this.dependencies.clock.wallMs() / 1_000
     const running = [...view.replicaChanges.values()].filter(isUnderWay)
     const isFull = () => running.filter(({reason}) => reason === 'auto_recover').length >= automaticMax
-    let stats: ReadonlyMap<NodeId, ServerStats> | undefined
+    let hasRoom: RoomCheck | undefined
     for (const space of view.spaces.values()) {
       for (const member of listed(space, node)) {
         const {id: partition} = member
         const last = view.replicaChanges.get(partition)
         const isPausing = last?.reason === 'auto_recover' && now - (last.ended ?? 0) < pauseSeconds
         if (isFull() || (last !== undefined && isUnderWay(last)) || isPausing) continue
-        stats ??= await statsOfServers(this.dependencies, call)
-        const takers = withRoomFor(partition, [...view.servers.values()], stats, running)
+        hasRoom ??= roomCheckOf(await statsOfServers(this.dependencies, call))
+        const takers = [...view.servers.values()].filter(({name}) => hasRoom?.(name, partition, running))
         const add = this.#place(space, member, node, load, takers)
         try {
           if (add === null) throw refused('no server that may take the replica is up and has room for it')

@@ -2,7 +2,6 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {ReplicaChange} from '../../entity/replica-change.js'
 import type {ServerStats} from '../../entity/report.js'
-import type {Server} from '../../entity/server.js'
 
 /** Whether the server still takes writes with `bytes` more, and with the share `reserve` of its disk to spare. True without `stats`. */
 export function hasRoom(stats: ServerStats | undefined, bytes: number, reserve = 0): boolean {
@@ -12,16 +11,16 @@ export function hasRoom(stats: ServerStats | undefined, bytes: number, reserve =
   return share < limit - reserve && mem.used_in_bytes < limit * mem.total_in_bytes
 }
 
-/** The servers that have room for a replica of the partition, beside those that the `running` changes copy to them. */
-export function withRoomFor(
-  partition: PartitionId,
-  servers: readonly Server[],
-  stats: ReadonlyMap<NodeId, ServerStats>,
-  running: readonly ReplicaChange[],
-): Server[] {
-  const infos = [...stats.values()].flatMap(({partition_infos = []}) => partition_infos)
-  const sizeOf = (id: PartitionId) => Math.max(0, ...infos.filter(({pid}) => pid === id).map(({size = 0}) => size))
-  const coming = (node: NodeId) =>
-    running.reduce((sum, one) => sum + (one.add === node ? sizeOf(one.partition_id) : 0), 0)
-  return servers.filter(({name}) => hasRoom(stats.get(name), sizeOf(partition) + coming(name)))
+/** Whether a node has room for a replica of the partition, beside those that the `running` changes copy to it. */
+export type RoomCheck = (node: NodeId, partition: PartitionId, running: readonly ReplicaChange[]) => boolean
+
+export function roomCheckOf(stats: ReadonlyMap<NodeId, ServerStats>): RoomCheck {
+  const sizes = new Map<PartitionId, number>()
+  const sizeOf = (partition: PartitionId) => sizes.get(partition) ?? 0
+  for (const {partition_infos = []} of stats.values())
+    for (const {pid, size = 0} of partition_infos) sizes.set(pid, Math.max(size, sizeOf(pid)))
+  return (node, partition, running) => {
+    const coming = running.reduce((sum, {add, partition_id}) => sum + (add === node ? sizeOf(partition_id) : 0), 0)
+    return hasRoom(stats.get(node), coming + sizeOf(partition))
+  }
 }

@@ -25,10 +25,7 @@ export const serverFields: Fields = {
   ...leaves('p_ids spaces size private'),
   version: leaves('build_version build_time commit_id'),
 }
-const partition_rule: Fields = {
-  ...leaves('type field partitions divisions'),
-  ranges: {'[]': leaves('name value')},
-}
+const partition_rule: Fields = {...leaves('type field partitions divisions'), ranges: {'[]': leaves('name value')}}
 export const spaceFields: Fields = {
   ...leaves('id desc name resource_name version db_id enabled partition_num replica_num fields refresh_interval'),
   ...leaves('partition_name operator_type enable_id_cache enable_realtime discards'),
