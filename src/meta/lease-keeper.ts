@@ -154,7 +154,8 @@ export class LeaseKeeper {
       this.#renewSoon = true
       const sinceRenewalMs = clock.nowMs() - this.#renewedAtMs
       if (errorName === 'GUARD_FAILED') this.#lose(message)
-      else if (sinceRenewalMs >= ttlMs) this.#lose('the lease could not be renewed in time', lease)
+      // The next attempt would come too late. A timeout at the end of the lease may also fire a moment before it.
+      else if (sinceRenewalMs + backoffFirstMs >= ttlMs) this.#lose('the lease could not be renewed in time', lease)
       else if (sinceRenewalMs >= (ttlMs * 2) / 3) this.#become('suspect')
     }
   }
