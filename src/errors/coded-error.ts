@@ -97,7 +97,7 @@ export function refused(detail: Text, hint?: Text): CodedError {
   return new CodedError('GUARD_FAILED', detail, hint === undefined ? {} : {hint})
 }
 
-/** The arguments or flags of a command cannot be used. */
+/** An argument, a flag or an input file of a command cannot be used. */
 export function misuse(detail: Text, hint?: Text): CodedError {
   return new CodedError('USAGE', detail, hint === undefined ? {} : {hint})
 }

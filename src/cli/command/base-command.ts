@@ -27,7 +27,7 @@ import {sentence, type Text} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {type Log, type LogFields, makeLog, silentLog} from '../../env/log.js'
 import {systemEnv} from '../../env/system-env.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, misuse, toCodedError} from '../../errors/coded-error.js'
 import type {CommandSet} from '../command-set.js'
 import {globalFlags, nodeTimeoutMsDefault, type OutputFormat, timeoutMsDefault} from '../flags/global-flags.js'
 import {contextOf, targetOf} from '../flags/target-flags.js'
@@ -231,7 +231,7 @@ export abstract class BaseCommand<C extends Parameters> {
   /** For a command that cannot show what it would do. */
   protected refuseDryRun(hint?: Text): void {
     const detail = sentence`${this.id.replaceAll(':', ' ')} has no dry run`
-    if (this.globals['dry-run']) throw new CodedError('USAGE', detail, hint === undefined ? {} : {hint})
+    if (this.globals['dry-run']) throw misuse(detail, hint)
   }
 
   async #prepare(): Promise<void> {

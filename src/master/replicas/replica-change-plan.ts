@@ -22,7 +22,7 @@ import type {GroupAnswers} from './observe-group.js'
 /** The observed state of a partition's group. */
 export interface ObservedGroup extends GroupAnswers {
   readonly isAlive: (node: NodeId) => boolean
-  /** Whether the change has been at its step for so long that automatic recovery gives up on a server. */
+  /** Whether recovery is automatic, and the current step has lasted for `replica_auto_recover_time`. */
   readonly isOverdue: boolean
   /** Whether the space's record already has the leader's voters, and the replica count that results from the change. */
   readonly isRecorded: boolean

@@ -24,12 +24,14 @@ export function withReplicas(space: Space, change: ReplicaChange, voters: readon
 }
 
 /**
- * The partitions that have another number of replicas, including those that a change of partitions is making. If the space
- * is on its way to another number, a partition that is beyond that number does not count.
+ * The partitions that have another number of replicas, including those that a change of partitions is making. If `wanted`
+ * lowers `replica_num`, only partitions with more count; if it raises it, only those with fewer.
  */
 export function withOtherReplicaCount(space: Space, wanted: number): PartitionId[] {
-  const isThere = (count: number) => count === wanted || (count - wanted) * (wanted - space.replica_num) > 0
-  return everyPartition(space).flatMap(({id, replicas = []}) => (isThere(replicas.length) ? [] : [id]))
+  const {replica_num: now} = space
+  const fits = (count: number) =>
+    count === wanted || (wanted < now && count < wanted) || (wanted > now && count > wanted)
+  return everyPartition(space).flatMap(({id, replicas = []}) => (fits(replicas.length) ? [] : [id]))
 }
 
 /** Whether the space already is as `withReplicas` would make it. */

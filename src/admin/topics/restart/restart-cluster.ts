@@ -112,7 +112,7 @@ class ClusterRestart {
   #open: {readonly at: number; readonly paused: readonly PartitionId[]}[] | null = null
   #turnSinceMs: number
   #said = ''
-  /** The operator's command, unless it was seen to end. What its shell has started outlives a timeout, as on another machine. */
+  /** The `--exec` command until it ends. A timeout kills only its shell, not the children or what they do on other machines. */
   #running: string | null = null
 
   constructor(
