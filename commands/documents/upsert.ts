@@ -9,7 +9,7 @@ import {writtenView} from '../../src/cli/views/documents-view.js'
 import {isObject, parseJson} from '../../src/entity/json.js'
 import {jsonFault} from '../../src/entity/json-fault.js'
 import {sentence} from '../../src/entity/sentence.js'
-import {CodedError, misuse} from '../../src/errors/coded-error.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class DocumentsUpsert extends DocumentsCommand<typeof DocumentsUpsert> {
   static override summary = 'Write documents that are given as JSON.'
@@ -45,13 +45,10 @@ function documentsIn(text: string): readonly unknown[] {
     value = parseJson(text)
   } catch (cause) {
     const fault = jsonFault(text)
-    throw new CodedError(
-      'USAGE',
+    throw misuse(
       sentence`the documents are not JSON: line ${fault?.line ?? 1}: ${fault?.text ?? ''}`,
-      {
-        cause,
-        hint: fault?.hint ?? example,
-      },
+      fault?.hint ?? example,
+      cause,
     )
   }
   const documents: readonly unknown[] = Array.isArray(value) ? value : [value]

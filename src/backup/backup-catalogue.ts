@@ -4,7 +4,7 @@ import {hash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
 import {encodeJson, isObject, parseJson, stringifyJson} from '../entity/json.js'
 import {getOrMake} from '../entity/maps.js'
-import {CodedError, isError} from '../errors/coded-error.js'
+import {CodedError, dataCorrupt, isError} from '../errors/coded-error.js'
 import {tooNew} from '../errors/too-new.js'
 import {
   type BackedUpSpace,
@@ -40,7 +40,7 @@ export async function writeBackup(
   signal.throwIfAborted()
   await writeSealedRecord(store, recordKey(name), 'backup', backup)
   if ((await readBackup(store, name)) !== null) return store.write(completionKey(name), new Uint8Array())
-  throw new CodedError('DATA_CORRUPT', `${recordKey(name)} in ${store.place} is missing, although it was stored`)
+  throw dataCorrupt(`${recordKey(name)} in ${store.place} is missing, although it was stored`)
 }
 
 const written = /^\{"format":(\d{1,9}),"sha256":"([0-9a-f]{64})","(\w+)":(.*)\}$/s
@@ -78,7 +78,7 @@ export async function readListedBackup(store: ObjectStore, name: BackupName): Pr
   const again = await readBackup(store, name)
   if (again !== null) return again
   const fault = keys.includes(recordKey(name)) ? 'is listed, but cannot be read' : 'is missing, although it was stored'
-  throw new CodedError('DATA_CORRUPT', `${recordKey(name)} in ${store.place} ${fault}`)
+  throw dataCorrupt(`${recordKey(name)} in ${store.place} ${fault}`)
 }
 
 /**

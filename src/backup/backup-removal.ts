@@ -8,7 +8,7 @@
  * The order is: the object `completed`, the record, the blocks, the other objects of the version. So the same request
  * completes a removal that was interrupted.
  */
-import {CodedError, toCodedError} from '../errors/coded-error.js'
+import {CodedError, dataCorrupt, toCodedError} from '../errors/coded-error.js'
 import {blockSizesOf, damageOnly, readListedBackup} from './backup-catalogue.js'
 import {
   type BackupName,
@@ -95,8 +95,7 @@ async function otherBackups(
 ): Promise<OtherBackups> {
   const indexed = await indexedVersions(store, name)
   if (indexed === null) {
-    throw new CodedError(
-      'DATA_CORRUPT',
+    throw dataCorrupt(
       `${indexKey(name)} in ${store.place} is damaged; make a backup, which writes it anew, or remove that object`,
     )
   }
@@ -141,8 +140,7 @@ async function isDamaged(store: ObjectStore, name: BackupName): Promise<boolean>
 }
 
 function unknownBlocks(version: string, {detail}: CodedError): CodedError {
-  return new CodedError(
-    'DATA_CORRUPT',
+  return dataCorrupt(
     `it is unknown which files backup ${version} needs, because ${detail}; repair or delete that backup`,
   )
 }

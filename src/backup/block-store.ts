@@ -1,5 +1,5 @@
 import {Buffer} from 'node:buffer'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, dataCorrupt} from '../errors/coded-error.js'
 import type {ObjectStore} from './object-calls.js'
 
 export interface BlockWrite {
@@ -32,7 +32,7 @@ export class BlockStore {
   async read(sha256: string, signal?: AbortSignal): Promise<Uint8Array> {
     const key = this.keyOf(sha256)
     const content = await this.objects.read(key, signal)
-    if (content === null) throw new CodedError('DATA_CORRUPT', `${key} in ${this.objects.place} is missing`)
+    if (content === null) throw dataCorrupt(`${key} in ${this.objects.place} is missing`)
     if ((await sha256Of(content)) === sha256) return content
     throw changedObject(this.objects, key)
   }
@@ -43,7 +43,7 @@ export class BlockStore {
     const size = await this.objects.size(key, signal)
     if (size === bytes) return
     const fault = size === null ? 'is missing' : `has ${size} bytes instead of ${bytes}`
-    throw new CodedError('DATA_CORRUPT', `${key} in ${this.objects.place} ${fault}, although it was stored`)
+    throw dataCorrupt(`${key} in ${this.objects.place} ${fault}, although it was stored`)
   }
 
   keyOf(sha256: string): string {
@@ -58,5 +58,5 @@ async function sha256Of(content: Uint8Array): Promise<string> {
 
 /** The error for an object whose checksum is wrong. */
 export function changedObject({place}: ObjectStore, key: string): CodedError {
-  return new CodedError('DATA_CORRUPT', `${key} in ${place} is damaged: its content has changed since it was written`)
+  return dataCorrupt(`${key} in ${place} is damaged: its content has changed since it was written`)
 }

@@ -5,7 +5,7 @@ import {crc32} from 'node:zlib'
 import type {StoredFile} from '../entity/backup.js'
 import {type Disk, withFile} from '../env/disk.js'
 import {RunningTasks} from '../env/tasks/running-tasks.js'
-import {CodedError} from '../errors/coded-error.js'
+import {dataCorrupt} from '../errors/coded-error.js'
 import type {BlockStore, BlockWrite} from './block-store.js'
 
 const blockBytes = 8 * 1024 * 1024
@@ -92,7 +92,7 @@ export async function writeFiles(
 function inside(directory: string, path: string): string {
   const normal = normalize(path)
   if (!normal.startsWith('..') && !normal.startsWith('/')) return join(directory, normal)
-  throw new CodedError('DATA_CORRUPT', `${path} is outside the directory of the partition`)
+  throw dataCorrupt(`${path} is outside the directory of the partition`)
 }
 
 /** Runs a few tasks at the same time, and remembers the first failure. */

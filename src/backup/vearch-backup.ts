@@ -5,7 +5,7 @@
  */
 import {crc32} from 'node:zlib'
 import {isObject, jsonOrNull} from '../entity/json.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, dataCorrupt} from '../errors/coded-error.js'
 import {type BackupName, schemaKey, versionPrefix} from './backup-layout.js'
 import type {ObjectStore} from './object-calls.js'
 
@@ -71,7 +71,7 @@ async function readObject(store: ObjectStore, key: string): Promise<Readonly<Rec
 }
 
 function damaged(store: ObjectStore, key: string): CodedError {
-  return new CodedError('DATA_CORRUPT', `${key} in ${store.place} is damaged or missing`)
+  return dataCorrupt(`${key} in ${store.place} is damaged or missing`)
 }
 
 /** Reads the whole file, and returns an error if it is missing or has changed. */

@@ -11,7 +11,7 @@
  * passwords, only for files that hold them.
  */
 import {joined, sentence, type Text} from '../entity/sentence.js'
-import {CodedError, misuse} from '../errors/coded-error.js'
+import {configError, misuse} from '../errors/coded-error.js'
 import {type Context, type ContextKeyKind, contextKeys} from './context.js'
 import {didYouMean} from './nearest.js'
 import {parseToml} from './toml-syntax.js'
@@ -55,13 +55,14 @@ function tablesIn(text: string, path: string): Readonly<Record<string, unknown>>
   if (fault === null) return content
   const where = fault.line === null ? path : `${path} line ${fault.line}`
   const toCorrect = sentence`to correct the file: vearchctl context edit`
-  throw new CodedError('CONFIG_ERROR', joined([where, fault.text], ': '), {
-    hint: fault.hint === null ? toCorrect : joined([fault.hint, toCorrect], '\n'),
-  })
+  throw configError(
+    joined([where, fault.text], ': '),
+    fault.hint === null ? toCorrect : joined([fault.hint, toCorrect], '\n'),
+  )
 }
 
 function contextIn(table: unknown, name: string, path: string): Context {
-  const wrong = (reason: string, hint: Text) => new CodedError('CONFIG_ERROR', `${path}: ${reason}`, {hint})
+  const wrong = (reason: string, hint: Text) => configError(`${path}: ${reason}`, hint)
   if (typeof table !== 'object' || table === null || Array.isArray(table))
     throw wrong(`${name} must be a table`, sentence`write [${name}] on a line of its own, and its keys below`)
   for (const [key, value] of Object.entries(table)) {

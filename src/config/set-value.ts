@@ -3,7 +3,7 @@
  * parsed tree could not guarantee.
  */
 import {sentence} from '../entity/sentence.js'
-import {CodedError, misuse} from '../errors/coded-error.js'
+import {configError, misuse} from '../errors/coded-error.js'
 import {loadConfig} from './load.js'
 import {type ConfigFinding, requireConfig} from './loaded.js'
 import {didYouMean} from './nearest.js'
@@ -34,9 +34,7 @@ export function setValue(text: string, key: string, value: string, path: string)
     if (refusal === undefined || refusal.key === '') refusal = fresh.find(({key}) => key !== '') ?? refusal ?? fresh[0]
   }
   const other = refusal?.key && refusal.key !== key.toLowerCase() ? `${refusal.key}: ` : ''
-  throw new CodedError('CONFIG_ERROR', `${key} = ${value}: ${other}${refusal?.text ?? 'not a single TOML value'}`, {
-    ...(refusal === undefined ? {} : {hint: refusal.hint}),
-  })
+  throw configError(`${key} = ${value}: ${other}${refusal?.text ?? 'not a single TOML value'}`, refusal?.hint)
 }
 
 function withLiteral(text: string, key: string, literal: string): SetValue {

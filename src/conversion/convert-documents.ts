@@ -13,7 +13,7 @@ import type {StoredDocument} from '../entity/document.js'
 import type {Space} from '../entity/space.js'
 import type {Disk} from '../env/disk.js'
 import type {FileSummary} from '../env/files/file-summary.js'
-import {CodedError, isError} from '../errors/coded-error.js'
+import {CodedError, dataCorrupt, isError} from '../errors/coded-error.js'
 import type {OldDocuments} from './old-engine.js'
 
 export interface DocumentConversion {
@@ -133,7 +133,7 @@ async function ofNewFiles<T>(use: () => T | Promise<T>): Promise<T> {
 }
 
 function damaged(fault: string): CodedError {
-  return new CodedError('DATA_CORRUPT', fault)
+  return dataCorrupt(fault)
 }
 
 function different(fault: string): CodedError {

@@ -11,7 +11,7 @@ import type {Space} from '../entity/space.js'
 import type {Clock} from '../env/clock.js'
 import {childEnvironment} from '../env/process/child-environment.js'
 import {packageRoot} from '../env/process/package-root.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, configError, dataCorrupt} from '../errors/coded-error.js'
 import type {OldDocuments, OldEngine} from './old-engine.js'
 import type {ZvecAnswer, ZvecRequest} from './zvec-messages.js'
 
@@ -105,13 +105,13 @@ class ZvecProcess implements OldDocuments {
     if (answer.kind === 'documents') return answer.documents
     if (answer.kind === 'ended') throw await this.#ended
     if (answer.kind === 'unloadable') throw withoutZvec(`does not load on this machine (${answer.reason})`)
-    throw new CodedError('DATA_CORRUPT', `zvec cannot read it: ${answer.reason}`)
+    throw dataCorrupt(`zvec cannot read it: ${answer.reason}`)
   }
 
   #errorOfEnd(cause: string): unknown {
     if (this.signal.aborted) return this.signal.reason
-    if (this.#hasHung) return new CodedError('DATA_CORRUPT', 'zvec hangs on it')
-    if (crashes.includes(cause)) return new CodedError('DATA_CORRUPT', `zvec crashes on it (${cause})`)
+    if (this.#hasHung) return dataCorrupt('zvec hangs on it')
+    if (crashes.includes(cause)) return dataCorrupt(`zvec crashes on it (${cause})`)
     return new CodedError('INTERNAL_ERROR', `the process that reads the old data has ended: ${cause}`, {
       retryable: true,
     })
@@ -127,8 +127,7 @@ function lowerPriority({pid}: ChildProcess): void {
 }
 
 function withoutZvec(fault: string): CodedError {
-  return new CodedError(
-    'CONFIG_ERROR',
+  return configError(
     `its data is of version 0.3 or earlier and was left as it is: converting it needs the optional package ${zvecPackage}, which ${fault}. Install vearchctl again with npm's option --include=optional`,
   )
 }

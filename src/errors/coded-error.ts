@@ -11,7 +11,7 @@ export type Outcome = 'rejected' | 'unknown'
 export interface CodedErrorOptions {
   readonly outcome?: Outcome
   /** The next thing to do, as a sentence or a command. */
-  readonly hint?: Text
+  readonly hint?: Text | undefined
   /** Whether the same request may succeed later, unchanged. */
   readonly retryable?: boolean
   /** Machine-readable facts: the current leader, the node that refused. */
@@ -92,19 +92,17 @@ export function paramError(detail: Text, options: CodedErrorOptions = {}): Coded
   return new CodedError('PARAM_ERROR', detail, options)
 }
 
+function withHint(errorName: ErrorName): (detail: Text, hint?: Text, cause?: unknown) => CodedError {
+  return (detail, hint, cause) => new CodedError(errorName, detail, {hint, cause})
+}
+
 /** A valid request that the state of the cluster or of a file does not allow. */
-export function refused(detail: Text, hint?: Text): CodedError {
-  return new CodedError('GUARD_FAILED', detail, hint === undefined ? {} : {hint})
-}
-
+export const refused = withHint('GUARD_FAILED')
 /** An argument, a flag or an input file of a command cannot be used. */
-export function misuse(detail: Text, hint?: Text): CodedError {
-  return new CodedError('USAGE', detail, hint === undefined ? {} : {hint})
-}
-
-export function notFound(detail: Text, hint?: Text): CodedError {
-  return new CodedError('NOT_FOUND', detail, hint === undefined ? {} : {hint})
-}
+export const misuse = withHint('USAGE')
+export const notFound = withHint('NOT_FOUND')
+export const configError = withHint('CONFIG_ERROR')
+export const dataCorrupt = withHint('DATA_CORRUPT')
 
 /** Nothing was changed for lack of room; the same request may succeed when there is some again. */
 export function exhausted(detail: Text, options: CodedErrorOptions = {}): CodedError {

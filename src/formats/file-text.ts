@@ -7,7 +7,7 @@ import {Buffer, isUtf8} from 'node:buffer'
 import {sentence, type Text} from '../entity/sentence.js'
 import type {EncodingError} from '../entity/text.js'
 import {decodeFileText, likelyEncoding, utf16Of} from '../entity/text-encoding.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, misuse} from '../errors/coded-error.js'
 import type {FileBytes} from './file-bytes.js'
 
 const labelByName = {GBK: 'gbk', 'Latin-1': 'windows-1252'} as const
@@ -40,10 +40,11 @@ function newDecoder(label: string) {
   try {
     return new TextDecoder(label, {fatal: true})
   } catch (cause) {
-    throw new CodedError('USAGE', sentence`--encoding ${label} is not a known encoding`, {
+    throw misuse(
+      sentence`--encoding ${label} is not a known encoding`,
+      sentence`examples: utf-8, gbk, big5, shift_jis, windows-1252`,
       cause,
-      hint: sentence`examples: utf-8, gbk, big5, shift_jis, windows-1252`,
-    })
+    )
   }
 }
 
@@ -60,7 +61,7 @@ function checkHead({path, head}: FileBytes): void {
     const {fault} = cause as EncodingError
     // NUL characters, which UTF-16 has between the letters
     if (!String(fault).includes('UTF-16')) throw refusal(path, head, fault, cause)
-    throw new CodedError('USAGE', sentence`${path} is not UTF-8: ${fault}`, {cause, hint: sentence`save it as UTF-8`})
+    throw misuse(sentence`${path} is not UTF-8: ${fault}`, sentence`save it as UTF-8`, cause)
   }
 }
 
@@ -72,19 +73,21 @@ function notInEncoding(
   {label, lines, chunk, cause}: {label: string; lines: number; chunk: Buffer; cause: unknown},
 ): CodedError {
   if (label !== 'utf-8') {
-    return new CodedError('USAGE', sentence`${path} is not in the encoding ${label}, near line ${lines}`, {
+    return misuse(
+      sentence`${path} is not in the encoding ${label}, near line ${lines}`,
+      sentence`name the right one with --encoding`,
       cause,
-      hint: sentence`name the right one with --encoding`,
-    })
+    )
   }
   return refusal(path, chunk, sentence`line ${lines + lineOfFault(chunk)}`, cause)
 }
 
 function refusal(path: string, bytes: Buffer, where: Text, cause: unknown): CodedError {
-  return new CodedError('USAGE', sentence`${path} is not UTF-8: ${where}`, {
+  return misuse(
+    sentence`${path} is not UTF-8: ${where}`,
+    sentence`name its encoding, which is probably this: --encoding ${labelByName[likelyEncoding(bytes)]}`,
     cause,
-    hint: sentence`name its encoding, which is probably this: --encoding ${labelByName[likelyEncoding(bytes)]}`,
-  })
+  )
 }
 
 /** Lines of the chunk before its first invalid byte. A character may be cut at either end. */

@@ -154,10 +154,11 @@ function encrypted(path: string): CodedError {
 function damaged(path: string): (cause: unknown) => never {
   return (cause) => {
     if (cause instanceof CodedError) throw cause
-    throw new CodedError('USAGE', sentence`${path} cannot be read as Parquet: ${(cause as Error).message}`, {
+    throw misuse(
+      sentence`${path} cannot be read as Parquet: ${(cause as Error).message}`,
+      sentence`copy or write the file again`,
       cause,
-      hint: sentence`copy or write the file again`,
-    })
+    )
   }
 }
 

@@ -18,7 +18,7 @@ import {withoutScheme} from '../entity/server.js'
 import type {Env} from '../env/env.js'
 import {orAborted} from '../env/tasks/or-aborted.js'
 import {assert} from '../errors/assert.js'
-import {CodedError, type Outcome} from '../errors/coded-error.js'
+import {CodedError, configError, type Outcome} from '../errors/coded-error.js'
 import {asksForLogin, refusesLogin, withEitherPassword} from './etcd-refusal.js'
 import {etcdFailure} from './etcd-store-failure.js'
 import {type EtcdTls, etcdTlsOptions, speaksNoTls} from './etcd-tls.js'
@@ -75,7 +75,7 @@ export class EtcdCalls {
     readonly options: EtcdStoreOptions,
     readonly env: EtcdEnv,
   ) {
-    if (options.endpoints.length === 0) throw new CodedError('CONFIG_ERROR', 'the address of etcd is not configured')
+    if (options.endpoints.length === 0) throw configError('the address of etcd is not configured')
     this.#logsIn = options.onlyIfAsked !== true
     this.#endpoints = options.endpoints.map((address) => {
       const place = {address, isPlain: false, attempt: 0}

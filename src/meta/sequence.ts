@@ -8,7 +8,7 @@
 import {type Failpoints, noFailpoints} from '../env/failpoints.js'
 import {orAborted} from '../env/tasks/or-aborted.js'
 import {assert} from '../errors/assert.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, dataCorrupt} from '../errors/coded-error.js'
 import type {CallOptions, KeyValue, MetaStore} from './store.js'
 
 /** Each conflict means that another process has got its ids. */
@@ -88,9 +88,7 @@ export function requireLastId(key: string, kv: KeyValue | null): number {
   const last = lastIdIn(kv)
   if (last !== null) return last
   const text = JSON.stringify(new TextDecoder().decode(kv?.value))
-  throw new CodedError('DATA_CORRUPT', `${key} contains ${text}, which is not an id`, {
-    hint: 'set the key to the highest id in use',
-  })
+  throw dataCorrupt(`${key} contains ${text}, which is not an id`, 'set the key to the highest id in use')
 }
 
 /** The last allocated id in a sequence's key: 0 if there is no key, null if its value is not a number. */

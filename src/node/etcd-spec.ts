@@ -11,7 +11,7 @@ import {isIP} from 'node:net'
 import {join} from 'node:path'
 import type {Config, TlsConfig} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, configError} from '../errors/coded-error.js'
 import {metadataLogin} from './metadata-login.js'
 
 export interface EtcdSpec {
@@ -65,7 +65,7 @@ export function etcdSpecFor(config: Config, masterName: string, dataDir?: string
   const master = config.masters.find(({name}) => name === masterName)
   const [data] = config.global.data
   if (master === undefined || data === undefined)
-    throw new CodedError('CONFIG_ERROR', sentence`no [[masters]] entry has the name ${JSON.stringify(masterName)}`)
+    throw configError(sentence`no [[masters]] entry has the name ${JSON.stringify(masterName)}`)
   const login = config.global.support_etcd_auth ? metadataLogin(config) : null
   return {
     name: master.name,

@@ -29,7 +29,7 @@ import type {Env} from '../env/env.js'
 import {silentLog} from '../env/log.js'
 import {addressIn, portState} from '../env/net/port-state.js'
 import {childEnvironment} from '../env/process/child-environment.js'
-import {CodedError, toCodedError} from '../errors/coded-error.js'
+import {CodedError, configError, dataCorrupt, toCodedError} from '../errors/coded-error.js'
 import {etcdPage} from '../meta/etcd-quota.js'
 import {EtcdStore, type EtcdTls} from '../meta/etcd-store.js'
 import {diesWithParent, type Environment, etcdMissing, etcdVersion, findEtcd} from './etcd-binary.js'
@@ -169,13 +169,9 @@ export class EtcdSupervisor {
     // Throws if the WAL is unreadable. Etcd would treat it as missing, and report only that it cannot join the cluster.
     if (wal) await disk.list(join(dataDir, 'member', 'wal'))
     if (snap && !wal)
-      throw new CodedError('DATA_CORRUPT', `${dataDir}/member contains a database, but its log (wal) is missing`, {
-        hint: lostHint(restartMarker),
-      })
+      throw dataCorrupt(`${dataDir}/member contains a database, but its log (wal) is missing`, lostHint(restartMarker))
     if (wasHealthy && !member) {
-      throw new CodedError('DATA_CORRUPT', `${dataDir}/member is missing, although this master has run before`, {
-        hint: lostHint(restartMarker),
-      })
+      throw dataCorrupt(`${dataDir}/member is missing, although this master has run before`, lostHint(restartMarker))
     }
     return wasHealthy ?? false
   }
@@ -362,7 +358,7 @@ async function checkPort({name, bindHost}: EtcdSpec, key: string, port: number):
   const server = createServer().listen(port, bindHost)
   await once(server, 'listening').catch(({code, message}: NodeJS.ErrnoException) => {
     const what = `${key} = ${port} of [[masters]] ${JSON.stringify(name)}`
-    if (code !== 'EADDRINUSE') throw new CodedError('CONFIG_ERROR', `${what}: cannot listen on ${bindHost}: ${message}`)
+    if (code !== 'EADDRINUSE') throw configError(`${what}: cannot listen on ${bindHost}: ${message}`)
     const hint = sentence`to find the process that uses it: ss -ltnp 'sport = :${port}'`
     throw new CodedError('PORT_TAKEN', sentence`${what} is already in use on ${bindHost}`, {hint, facts: {port, key}})
   })

@@ -15,7 +15,7 @@ import {sentence} from '../entity/sentence.js'
 import {writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {silentLog} from '../env/log.js'
-import {CodedError, toCodedError} from '../errors/coded-error.js'
+import {CodedError, configError, toCodedError} from '../errors/coded-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import {EtcdMaintenance} from '../meta/etcd-store-maintenance.js'
 import {Keys} from '../meta/keys.js'
@@ -39,9 +39,10 @@ export async function memberSpec({disk}: Pick<Env, 'disk'>, config: Config, name
   if (!(await disk.exists(join(spec.dataDir, 'member')))) return withTls(spec, config.tls !== null)
   const isEncrypted = await disk.exists(spec.tlsMarker)
   if (!isEncrypted || config.tls !== null) return withTls(spec, isEncrypted)
-  throw new CodedError('CONFIG_ERROR', sentence`the etcd of this master uses TLS, but the file has no [tls]`, {
-    hint: sentence`put [tls] back; before you remove it, run vearchctl master etcd secure --undo`,
-  })
+  throw configError(
+    sentence`the etcd of this master uses TLS, but the file has no [tls]`,
+    sentence`put [tls] back; before you remove it, run vearchctl master etcd secure --undo`,
+  )
 }
 
 export class ManagedEtcd {
@@ -96,19 +97,16 @@ export class ManagedEtcd {
   async #checkTls({isEncrypted, tls, initialCluster}: EtcdSpec): Promise<void> {
     if (this.node.config.tls?.metadata && !isEncrypted) {
       const hint = sentence`remove tls.metadata, start the master, run vearchctl master etcd secure, and set it again`
-      throw new CodedError(
-        'CONFIG_ERROR',
-        sentence`tls.metadata is set, but the etcd of this master does not use TLS yet`,
-        {hint},
-      )
+      throw configError(sentence`tls.metadata is set, but the etcd of this master does not use TLS yet`, hint)
     }
     // Members show each other their certificates, as clients too.
     if (!isEncrypted || !tls?.verify_host || initialCluster.length === 1) return
     const {keyUsage} = new X509Certificate((await this.node.env.disk.readFile(tls.cert_file)) ?? '')
     if (keyUsage === undefined || keyUsage.includes(clientAuth)) return
-    throw new CodedError('CONFIG_ERROR', sentence`the other masters would refuse the certificate ${tls.cert_file}`, {
-      hint: sentence`issue it with the extended key usages serverAuth and clientAuth`,
-    })
+    throw configError(
+      sentence`the other masters would refuse the certificate ${tls.cert_file}`,
+      sentence`issue it with the extended key usages serverAuth and clientAuth`,
+    )
   }
 
   /** New masters that find no running etcd begin their own. Clients would then read either one, depending on who answers. */

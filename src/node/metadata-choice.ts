@@ -8,7 +8,7 @@
 
 import type {Config} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, configError} from '../errors/coded-error.js'
 
 export type MetadataChoice = 'external' | 'managed' | 'embedded'
 
@@ -25,12 +25,9 @@ export function chooseMetadata({config, hasConfigFile, hasEtcdBinary, existing}:
   if (config.global.self_manage_etcd) return 'external'
   const several = config.masters.length > 1
   if (existing === 'embedded' && several) {
-    throw new CodedError(
-      'CONFIG_ERROR',
+    throw configError(
       'the data directory contains embedded metadata, which supports only one master',
-      {
-        hint: 'use a single [[masters]] entry, or first run vearchctl master etcd migrate',
-      },
+      'use a single [[masters]] entry, or first run vearchctl master etcd migrate',
     )
   }
   if (existing === 'embedded') return 'embedded'

@@ -3,7 +3,7 @@ import {join} from 'node:path'
 import type {Config, MasterConfig} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
 import type {Env} from '../env/env.js'
-import {CodedError} from '../errors/coded-error.js'
+import {type CodedError, configError} from '../errors/coded-error.js'
 import {platformError} from '../errors/platform-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import {Keys} from '../meta/keys.js'
@@ -57,7 +57,7 @@ export async function requireOwnCluster(store: MetaStore, keys: Keys, signal: Ab
   if (others.length === 0) return
   const detail = sentence`the metadata of this master belongs to cluster ${others.join(', ')}, but the configuration is for cluster ${keys.cluster}`
   const hint = sentence`Correct global.name, or set global.data to another directory.`
-  throw new CodedError('CONFIG_ERROR', detail, {hint})
+  throw configError(detail, hint)
 }
 
 async function openEmbedded(stack: StartStack, {config, env, fail}: MetadataOptions, master: MasterConfig) {
@@ -108,10 +108,11 @@ async function existingMetadata({disk}: Env, config: Config, {name}: MasterConfi
   if (members.includes(name) || (await disk.exists(join(data, 'member')))) return 'managed'
   for (const later of config.global.data.slice(1))
     if ((await disk.exists(join(later, 'metadata'))) || (await disk.exists(join(later, 'etcd', name))))
-      throw new CodedError('CONFIG_ERROR', `${later} has the metadata, so it must be the first in global.data`)
+      throw configError(`${later} has the metadata, so it must be the first in global.data`)
   // Several masters may share this directory, and `m1.old` is a copy of this one's.
   if (config.masters.length > 1 || members.every((other) => other.startsWith(`${name}.`))) return null
-  throw new CodedError('CONFIG_ERROR', `${data} has the metadata of master ${members.join(', ')}, not of ${name}`, {
-    hint: `give the master its former name; to begin with empty metadata, move ${join(data, 'etcd')} away`,
-  })
+  throw configError(
+    `${data} has the metadata of master ${members.join(', ')}, not of ${name}`,
+    `give the master its former name; to begin with empty metadata, move ${join(data, 'etcd')} away`,
+  )
 }

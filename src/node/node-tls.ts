@@ -3,7 +3,7 @@ import {sentence} from '../entity/sentence.js'
 import type {Disk} from '../env/disk.js'
 import type {TlsDialOptions} from '../env/net/network.js'
 import {type Certificates, type Tls, tlsOf, tlsToDial} from '../env/net/tls.js'
-import {CodedError} from '../errors/coded-error.js'
+import {configError} from '../errors/coded-error.js'
 
 /** Reads the files of `[tls]`, which secure every connection between nodes. Throws CONFIG_ERROR with the key. */
 export async function nodeTls(disk: Pick<Disk, 'readFile'>, config: TlsConfig): Promise<Tls> {
@@ -12,10 +12,11 @@ export async function nodeTls(disk: Pick<Disk, 'readFile'>, config: TlsConfig): 
   try {
     return tlsOf(certificates, {mutual, httpMutual, verifyHost})
   } catch (thrown) {
-    throw new CodedError('CONFIG_ERROR', `tls: ${(thrown as Error).message}`, {
-      hint: `cert_file and key_file must be PEM files that belong together; to check: openssl x509 -in ${config.cert_file} -noout -text`,
-      cause: thrown,
-    })
+    throw configError(
+      `tls: ${(thrown as Error).message}`,
+      `cert_file and key_file must be PEM files that belong together; to check: openssl x509 -in ${config.cert_file} -noout -text`,
+      thrown,
+    )
   }
 }
 
@@ -34,13 +35,15 @@ export async function callerTls(disk: Pick<Disk, 'readFile'>, config: TlsConfig)
 
 export async function readTlsFile(disk: Pick<Disk, 'readFile'>, key: string, path: string): Promise<Uint8Array> {
   const bytes = await disk.readFile(path).catch((thrown: unknown) => {
-    throw new CodedError('CONFIG_ERROR', `tls.${key}: cannot read ${path}: ${(thrown as Error).message}`, {
-      hint: 'Run the command as a user who is allowed to read the file.',
-      cause: thrown,
-    })
+    throw configError(
+      `tls.${key}: cannot read ${path}: ${(thrown as Error).message}`,
+      'Run the command as a user who is allowed to read the file.',
+      thrown,
+    )
   })
   if (bytes !== null) return bytes
-  throw new CodedError('CONFIG_ERROR', sentence`tls.${key}: file ${path} does not exist`, {
-    hint: 'Create the file, or remove [tls] from the configuration of all nodes.',
-  })
+  throw configError(
+    sentence`tls.${key}: file ${path} does not exist`,
+    'Create the file, or remove [tls] from the configuration of all nodes.',
+  )
 }

@@ -8,7 +8,7 @@
 import {networkInterfaces} from 'node:os'
 import type {Config, MasterConfig} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
-import {CodedError} from '../errors/coded-error.js'
+import {configError} from '../errors/coded-error.js'
 
 /** Throws CONFIG_ERROR. */
 export function ownMaster({masters}: Config, name: string | undefined): MasterConfig {
@@ -16,15 +16,14 @@ export function ownMaster({masters}: Config, name: string | undefined): MasterCo
   if (name !== undefined) {
     const named = masters.find((master) => master.name === name)
     if (named !== undefined) return named
-    throw new CodedError('CONFIG_ERROR', sentence`no [[masters]] entry has the name ${name}`, {
-      hint: sentence`available: ${names}`,
-    })
+    throw configError(sentence`no [[masters]] entry has the name ${name}`, sentence`available: ${names}`)
   }
   const local = masters.find(({address}) => isLocalAddress(address))
   if (local !== undefined) return local
-  throw new CodedError('CONFIG_ERROR', sentence`none of the masters (${names}) has an address of this machine`, {
-    hint: sentence`correct the address in [[masters]], or select the entry of this machine with --master NAME`,
-  })
+  throw configError(
+    sentence`none of the masters (${names}) has an address of this machine`,
+    sentence`correct the address in [[masters]], or select the entry of this machine with --master NAME`,
+  )
 }
 
 /** Whether an address belongs to this host. Among names, only `localhost` counts; the others need `--master`. */

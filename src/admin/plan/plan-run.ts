@@ -134,7 +134,7 @@ export function stalePlan(history: PlanHistory, changes: readonly string[]): Cod
     : done === 0
       ? sentence`nothing was done; make a new plan: vearchctl ${plan.action}`
       : sentence`only ${done} of ${plan.steps.length} steps were done; make a new plan: vearchctl ${plan.action}`
-  return new CodedError('GUARD_FAILED', detail, {hint})
+  return refused(detail, hint)
 }
 
 function refuseStale(history: PlanHistory, {metadata}: ClusterSnapshot, harmless?: ReadonlyMap<string, number>): void {

@@ -9,7 +9,7 @@
 import {basicAuth} from '../../entity/basic-auth.js'
 import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError, networkReason} from '../../errors/coded-error.js'
+import {CodedError, configError, networkReason} from '../../errors/coded-error.js'
 import {errorCodes, errorNameOf, etcdUnreachable} from '../../errors/codes.js'
 import {neverSent} from '../../errors/never-sent.js'
 import {isPassing} from '../../errors/passing-errors.js'
@@ -153,7 +153,7 @@ const midwayErrors = ['TIMEOUT', 'CALL_RPCCLIENT_FAILED']
 function dataOf(status: number, {code, data, detail, isUncertain}: Envelope, isChange: boolean): unknown {
   if (status === 200 && code === 0) return data
   if (status === 401) throw refusedAccount(detail)
-  if (status === 403) throw new CodedError('CONFIG_ERROR', detail)
+  if (status === 403) throw configError(detail)
   // The answer has only the text of the refusal, and not what to do about it.
   const ofStore = etcdRefusal(detail, undefined)
   if (isStoreFull(ofStore)) throw ofStore

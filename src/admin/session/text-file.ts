@@ -21,7 +21,7 @@ export function textFromBytes(bytes: Uint8Array, path: string, traits?: TextTrai
     const hint = String(fault).includes('UTF-16')
       ? sentence`save it as UTF-8`
       : sentence`save it as UTF-8; if it is ${likelyEncoding(bytes)}: iconv -f ${iconv} -t UTF-8 OLD > NEW`
-    throw new CodedError('USAGE', sentence`${path} is not UTF-8: ${fault}`, {hint, cause: thrown})
+    throw misuse(sentence`${path} is not UTF-8: ${fault}`, hint, thrown)
   }
 }
 

@@ -10,7 +10,7 @@
 
 import {Buffer} from 'node:buffer'
 import {crc32} from 'node:zlib'
-import {CodedError} from '../../errors/coded-error.js'
+import {dataCorrupt} from '../../errors/coded-error.js'
 import {changedObject} from '../block-store.js'
 import type {ObjectStore} from '../object-calls.js'
 
@@ -65,7 +65,7 @@ export async function* shippedEntries(
     const found = chunks.find(({first, last}) => first <= next && next <= last)
     const content = found === undefined ? null : await store.read(`${prefix}${found.name}`, signal)
     if (found === undefined || content === null)
-      throw new CodedError('DATA_CORRUPT', `entry ${next} of the log is missing in ${prefix} in ${store.place}`)
+      throw dataCorrupt(`entry ${next} of the log is missing in ${prefix} in ${store.place}`)
     const chunk = Buffer.from(content.buffer, content.byteOffset, content.length)
     const end = chunk.length - checksumBytes
     if (end < 0 || chunk.readUInt32LE(end) !== crc32(chunk.subarray(0, end), crc32(found.name)))

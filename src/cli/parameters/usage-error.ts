@@ -4,7 +4,7 @@
  */
 import {nearestName} from '../../config/nearest.js'
 import {sentence, type Text} from '../../entity/sentence.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {misuse} from '../../errors/coded-error.js'
 import {isFlag, lineOf, type Parameters} from './usual-line.js'
 
 /** The properties that some of the library's errors have. */
@@ -24,13 +24,13 @@ export function usageError(thrown: unknown, argv: readonly string[], parameters:
   if (!(thrown instanceof Error) || !('oclif' in thrown)) return thrown
   const wrong = (thrown as LibraryError).flags?.[0]?.replace(/^--|=.*$/g, '')
   const nearest = wrong === undefined ? null : nearestName(wrong, Object.keys(parameters.flags))
-  return new CodedError('USAGE', mistake(thrown, argv, parameters) ?? firstLine(thrown.message), {
-    cause: thrown,
-    hint:
-      nearest === null
-        ? sentence`for help, run ${['vearchctl', ...id.split(':').filter(Boolean), '--help'].join(' ')}`
-        : sentence`did you mean ${`--${nearest}`}?`,
-  })
+  return misuse(
+    mistake(thrown, argv, parameters) ?? firstLine(thrown.message),
+    nearest === null
+      ? sentence`for help, run ${['vearchctl', ...id.split(':').filter(Boolean), '--help'].join(' ')}`
+      : sentence`did you mean ${`--${nearest}`}?`,
+    thrown,
+  )
 }
 
 function mistake(error: LibraryError, argv: readonly string[], parameters: Parameters): Text | null {

@@ -9,7 +9,7 @@
  * large as its usual read: one vector, or a few KiB of a column.
  */
 import {crc32} from 'node:zlib'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, dataCorrupt} from '../../errors/coded-error.js'
 
 export const blockFileFormat = 1
 export const blockFileMagic = 0x47455356
@@ -42,7 +42,7 @@ export function blockChecksum(block: Uint8Array, position: number): number {
 
 /** The error for a file whose bytes are not those that were written, or make no sense. */
 export function damagedFile(path: string, fault: string): CodedError {
-  return new CodedError('DATA_CORRUPT', `${path} is damaged: ${fault}`)
+  return dataCorrupt(`${path} is damaged: ${fault}`)
 }
 
 export function bytesOfArray(array: ArrayBufferView): Uint8Array {

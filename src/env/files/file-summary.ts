@@ -1,7 +1,7 @@
 /** Sizes and checksums of files, used to compare their content. */
 import {join} from 'node:path'
 import {crc32} from 'node:zlib'
-import {CodedError} from '../../errors/coded-error.js'
+import {dataCorrupt} from '../../errors/coded-error.js'
 import {type Disk, withFile} from '../disk.js'
 
 export interface FileSummary {
@@ -46,7 +46,7 @@ export async function assertUnchanged(
   pace?: ReadPace,
 ): Promise<void> {
   const path = join(directory, file.path)
-  const damaged = (fault: string) => new CodedError('DATA_CORRUPT', `${path} is damaged: ${fault}`)
+  const damaged = (fault: string) => dataCorrupt(`${path} is damaged: ${fault}`)
   const {bytes, crc} = await fileSummary(disk, path, pace).catch((thrown: NodeJS.ErrnoException) => {
     if (thrown.code === 'ENOENT') throw damaged('it is missing')
     throw thrown.code === 'EIO' ? damaged('the disk cannot read it') : thrown

@@ -9,7 +9,7 @@
 import {isUtf8} from 'node:buffer'
 import {crc32} from 'node:zlib'
 import {jsonOrNull, parseJson, stringifyJson} from '../../entity/json.js'
-import {CodedError, isError} from '../../errors/coded-error.js'
+import {type CodedError, dataCorrupt, isError} from '../../errors/coded-error.js'
 import {tooNew} from '../../errors/too-new.js'
 import {type Disk, writeFileAtomic} from '../disk.js'
 
@@ -62,5 +62,5 @@ function parsedBare<T extends object>(text: string, path: string): T {
 }
 
 export function changedFile(path: string): CodedError {
-  return new CodedError('DATA_CORRUPT', `${path} is damaged: its content has changed since it was written`)
+  return dataCorrupt(`${path} is damaged: its content has changed since it was written`)
 }

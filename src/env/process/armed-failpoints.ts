@@ -10,7 +10,7 @@
  * The sites are declared in `failpoints.ts`. Any other content of the variable stops the start, because a test that
  * arms a site which does not exist would prove nothing. A process without the variable has no failpoints.
  */
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, configError} from '../../errors/coded-error.js'
 import type {Env} from '../env.js'
 import {type FailpointSite, type Failpoints, failpointSites, isFailpointSite, noFailpoints} from '../failpoints.js'
 
@@ -67,7 +67,8 @@ function parseArming(text: string): [FailpointSite, Action] {
 }
 
 function refused(why: string): CodedError {
-  return new CodedError('CONFIG_ERROR', `${failpointsVariable}: ${why}`, {
-    hint: `Unset ${failpointsVariable}; it is for tests. Its sites: ${Object.keys(failpointSites).join(', ')}.`,
-  })
+  return configError(
+    `${failpointsVariable}: ${why}`,
+    `Unset ${failpointsVariable}; it is for tests. Its sites: ${Object.keys(failpointSites).join(', ')}.`,
+  )
 }

@@ -14,7 +14,7 @@ import type {BackupStorage, SpaceBackup} from '../../entity/backup.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
 import type {Env} from '../../env/env.js'
-import {CodedError, paramError, refused, tolerating} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, paramError, refused, tolerating} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, findDb, requireValidName, spaceOrNull} from '../dependencies.js'
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
@@ -124,8 +124,7 @@ export class Restores {
       createReplica: async (node, space, position, call) => {
         const partition = space.partitions[position]
         const {state, partition_id: former = 0} = backup.partitions[position] ?? {}
-        if (partition === undefined || state === undefined)
-          throw new CodedError('DATA_CORRUPT', 'the backup has no such partition')
+        if (partition === undefined || state === undefined) throw dataCorrupt('the backup has no such partition')
         const own = {...call, signal: AbortSignal.any([call.signal, failed.signal])}
         const track = run?.tracks[former]
         const replay = run &&
@@ -159,10 +158,7 @@ async function foundBackup(store: ObjectStore, source: BackedUpSpace, wanted: st
     wanted === undefined ? newestBackup(store, source) : readListedBackup(store, {...source, version: wanted})
   const found = await reading.catch(damageOnly)
   if (found instanceof CodedError)
-    throw new CodedError(
-      'DATA_CORRUPT',
-      `${found.detail}; restore this space from another version: see vearchctl backup list`,
-    )
+    throw dataCorrupt(`${found.detail}; restore this space from another version: see vearchctl backup list`)
   if (found !== null) return found
   const complete: string[] = []
   for (const name of wanted === undefined ? [] : await backupNames(store, source)) {

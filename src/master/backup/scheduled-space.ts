@@ -13,7 +13,7 @@ import type {BackupSchedule, ScheduledBackups} from '../../entity/backup-schedul
 import {isSameSpace, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import type {Pool} from '../../env/tasks/pool.js'
-import {CodedError, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, ownCall, wallSeconds} from '../dependencies.js'
 import {type Backups, versionAt} from './backups.js'
 import {ShippedLog} from './shipped-log.js'
@@ -156,7 +156,7 @@ export class ScheduledSpace {
       if (status !== 'running') throw new CodedError('INTERNAL_ERROR', error)
     }
     const backup = await readListedBackup(this.#store, name)
-    if (backup === null) throw new CodedError('DATA_CORRUPT', `backup ${version} is gone`)
+    if (backup === null) throw dataCorrupt(`backup ${version} is gone`)
     for await (const {error} of backupFaults(this.#store, name, backup, call.signal)) {
       this.state = {...this.state, damage: `${version}: ${error.detail}`}
       return
@@ -174,8 +174,7 @@ export class ScheduledSpace {
     const own = new Set(names)
     for (const name of names.filter(({version}) => version <= (this.state.newest?.version_id ?? ''))) {
       const backup = await readListedBackup(this.#store, name).catch(damageOnly)
-      if (backup instanceof CodedError)
-        throw new CodedError('DATA_CORRUPT', `${backup.detail}; repair or delete that backup`)
+      if (backup instanceof CodedError) throw dataCorrupt(`${backup.detail}; repair or delete that backup`)
       if (backup === null) continue
       // The backups of an earlier space of this name stay.
       if (!isSameSpace(backup.space, this.space)) own.delete(name)

@@ -15,7 +15,7 @@ import type {Registration} from '../../entity/server.js'
 import {isSameSpace, type Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault} from '../../entity/space-request.js'
 import type {Clock} from '../../env/clock.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError, configError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {Compare} from '../../meta/store.js'
 import {amend, asRead} from '../amend.js'
@@ -59,10 +59,7 @@ export class RegistrationService {
   /** Refuses a process that belongs to another cluster. */
   router(clusterName: string): void {
     if (clusterName === this.clusterName) return
-    throw new CodedError(
-      'CONFIG_ERROR',
-      `cluster name different, please check: [${clusterName}] is not [${this.clusterName}]`,
-    )
+    throw configError(`cluster name different, please check: [${clusterName}] is not [${this.clusterName}]`)
   }
 
   /**

@@ -3,7 +3,7 @@ import {createRequire} from 'node:module'
 import {dirname} from 'node:path'
 import {type Disk, type DiskFile, withFile} from '../../env/disk.js'
 import {childEnvironment} from '../../env/process/child-environment.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, dataCorrupt} from '../../errors/coded-error.js'
 import {databasesMax} from './databases.js'
 
 /** LMDB has its header twice, on the first two pages: after the page's own header magic, version, …, page size, …, last page. */
@@ -35,11 +35,11 @@ export async function checkLmdbFile(disk: Disk, path: string): Promise<void> {
 }
 
 function damaged(path: string, reason: string): CodedError {
-  return new CodedError('DATA_CORRUPT', `${path} is damaged: ${reason}`, {
-    hint:
-      `Restore ${dirname(path)} from a copy. If you have no copy, move the directory away and keep it. Then start only the master, ` +
+  return dataCorrupt(
+    `${path} is damaged: ${reason}`,
+    `Restore ${dirname(path)} from a copy. If you have no copy, move the directory away and keep it. Then start only the master, ` +
       'and restore a backup before you start any partition server: vearchctl meta restore FILE',
-  })
+  )
 }
 
 /** A file that ends before its last page is whole if the missing pages are free. So another process reads all records. */

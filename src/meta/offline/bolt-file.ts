@@ -7,7 +7,7 @@
  * checked, so a damaged file causes DATA_CORRUPT, never a wrong answer or an endless loop.
  */
 import {Buffer} from 'node:buffer'
-import {CodedError} from '../../errors/coded-error.js'
+import {type CodedError, dataCorrupt} from '../../errors/coded-error.js'
 
 export interface BoltItem {
   readonly key: Buffer
@@ -131,5 +131,5 @@ function checksum(bytes: Uint8Array): bigint {
 }
 
 export function damaged(reason: string): CodedError {
-  return new CodedError('DATA_CORRUPT', `the file is damaged, or not an etcd database: ${reason}`)
+  return dataCorrupt(`the file is damaged, or not an etcd database: ${reason}`)
 }

@@ -18,7 +18,7 @@ export function readContent(bytes: Uint8Array, {path, revision}: ContentFileOpti
   } catch (thrown) {
     if (!(thrown instanceof CodedError)) throw thrown
     const {errorName, detail, hint} = thrown
-    throw new CodedError(errorName, `${path}: ${detail}`, {cause: thrown, ...(hint === undefined ? {} : {hint})})
+    throw new CodedError(errorName, `${path}: ${detail}`, {cause: thrown, hint})
   }
 }
 

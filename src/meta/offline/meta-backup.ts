@@ -7,7 +7,7 @@
 import {Buffer} from 'node:buffer'
 import {createHash, type Hash} from 'node:crypto'
 import {isObject, jsonOrNull, stringifyJson} from '../../entity/json.js'
-import {CodedError, notFound} from '../../errors/coded-error.js'
+import {type CodedError, dataCorrupt, notFound} from '../../errors/coded-error.js'
 import type {MetaContent, MetaReading} from '../reading.js'
 import {type KeyValue, leaseId} from '../store.js'
 import {lastSampledState, type Parts, type Sample} from './samples.js'
@@ -113,5 +113,5 @@ function parsed(line: string): Readonly<Record<string, unknown>> {
 }
 
 function notWhole(reason: string): CodedError {
-  return new CodedError('DATA_CORRUPT', `the backup is incomplete or damaged: ${reason}`)
+  return dataCorrupt(`the backup is incomplete or damaged: ${reason}`)
 }

@@ -8,7 +8,7 @@
 import {Buffer} from 'node:buffer'
 import {createCipheriv, createDecipheriv, scryptSync} from 'node:crypto'
 import type {Random} from '../../env/random.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt} from '../../errors/coded-error.js'
 
 export const sealedFormat = 'vearchctl/sealed/v1'
 
@@ -75,7 +75,7 @@ function headerIn(line: Buffer): Header {
   } catch {
     // The error below reports this.
   }
-  throw new CodedError('DATA_CORRUPT', 'the first line of the encrypted file is invalid')
+  throw dataCorrupt('the first line of the encrypted file is invalid')
 }
 
 function keyOf({n, r, p, salt}: Header, passphrase: string): Buffer {

@@ -8,7 +8,7 @@ import type {PartitionRole} from '../../entity/partition-change.js'
 import {fieldSince, fieldsVersionOf, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError, exhausted, paramError} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, exhausted, paramError} from '../../errors/coded-error.js'
 import {decodeDocuments, encodeDocuments} from '../../rpc/document-codec.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import {type ItemResult, onlyIds} from '../../rpc/ps-messages.js'
@@ -222,10 +222,7 @@ export class PartitionWrites {
   #assertApplying(): void {
     const deleted = this.parts.deletedFile()
     if (deleted !== null) {
-      throw new CodedError(
-        'DATA_CORRUPT',
-        `partition ${this.parts.id} can only be read, because ${deleted} was deleted`,
-      )
+      throw dataCorrupt(`partition ${this.parts.id} can only be read, because ${deleted} was deleted`)
     }
     const {room, confirmation} = this.parts.opened()
     confirmation.assertPossible(`partition ${this.parts.id}`)

@@ -27,7 +27,7 @@ import {
 import {changedFile, fileFormat, readSealed, writeSealed} from '../../env/files/sealed-file.js'
 import type {Log} from '../../env/log.js'
 import {Turns} from '../../env/tasks/turns.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import {SyncFailed} from '../../raftstore/wal/segment.js'
 import {assertDiskRoom} from '../server/resources.js'
@@ -250,7 +250,7 @@ export class Checkpoints {
     for (const {path} of files) {
       const from = join(engineDirectoryOf(checkpoint), path)
       await this.disk.link(from, join(directory, path)).catch((thrown: NodeJS.ErrnoException) => {
-        throw thrown.code === 'ENOENT' ? new CodedError('DATA_CORRUPT', `${from} is damaged: it is missing`) : thrown
+        throw thrown.code === 'ENOENT' ? dataCorrupt(`${from} is damaged: it is missing`) : thrown
       })
     }
     return files
@@ -306,7 +306,7 @@ export class Checkpoints {
 
   async #stored({directory}: Located): Promise<StoredImage> {
     const image = await readSealed<StoredImage>(this.disk, join(directory, imageName))
-    if (image === null) throw new CodedError('DATA_CORRUPT', `${directory} is damaged: ${imageName} is missing`)
+    if (image === null) throw dataCorrupt(`${directory} is damaged: ${imageName} is missing`)
     return image
   }
 

@@ -16,7 +16,7 @@ import type {OldDocuments, OldEngine} from '../../conversion/old-engine.js'
 import type {Env} from '../../env/env.js'
 import {fileSummaries, firstDifference} from '../../env/files/file-summary.js'
 import {changedFile, isDamage} from '../../env/files/sealed-file.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {dataCorrupt, toCodedError} from '../../errors/coded-error.js'
 import {gap, type RestoreFrom, startCandidates} from '../recovery/restore.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
 import {assertDiskRoom} from '../server/resources.js'
@@ -53,7 +53,7 @@ export async function convertPartition(parts: ConversionParts, run: ConversionRu
   for (const state of states) {
     try {
       const fault = logFault(parts, state, states)
-      if (fault !== null) throw new CodedError('DATA_CORRUPT', fault)
+      if (fault !== null) throw dataCorrupt(fault)
       if (state.isOld) await run.inTurn(state, () => convertState(parts, run, state))
       else if (state.checkpoint !== null)
         await checkpoints.verify(state.checkpoint).then(() => setNewerAside(parts, state))
@@ -65,7 +65,7 @@ export async function convertPartition(parts: ConversionParts, run: ConversionRu
       faults.push(`${name}: ${fault}`)
     }
   }
-  throw new CodedError('DATA_CORRUPT', `${files.data} contains no usable state: ${faults.join('; ')}`)
+  throw dataCorrupt(`${files.data} contains no usable state: ${faults.join('; ')}`)
 }
 
 /** Returns why the log does not continue the state, or null. A log that has lost everything must not make the partition empty. */
@@ -121,7 +121,7 @@ const noDocuments: OldDocuments = {async *batches() {}, close: async () => {}}
 async function openCopy(parts: ConversionParts, state: FoundState, signal: AbortSignal): Promise<OldDocuments> {
   const {disk, clock} = parts.env
   if (state.image.documents === 0) return noDocuments
-  if (!(await disk.exists(state.directory))) throw new CodedError('DATA_CORRUPT', `${state.directory} is missing`)
+  if (!(await disk.exists(state.directory))) throw dataCorrupt(`${state.directory} is missing`)
   // A unique name, because the reader process of a killed server may still be using the previous copy.
   const copy = join(scratchOf(parts.files), `old-${clock.wallMs()}`)
   await disk.copyTree(state.directory, copy)

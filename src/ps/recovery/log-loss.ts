@@ -9,7 +9,7 @@
 import type {NodeId} from '../../entity/ids.js'
 import {damagedLog} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
-import {CodedError, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
+import {dataCorrupt, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {commitInvariant} from '../../raft/log.js'
 import type {LogDamage} from '../../raftstore/wal/log-damage.js'
 import {inUnusedTerm} from '../../raftstore/wal/open-shared-log.js'
@@ -69,8 +69,7 @@ export async function repairLogLoss(
   }
   const lost = `${damagedLog} has lost ${lossOf(damage)} of partition ${id}`
   if (isAlone) {
-    throw new CodedError(
-      'DATA_CORRUPT',
+    throw dataCorrupt(
       `${lost}, which has no other replica. To open it without what is lost: vearchctl partitions salvage ${id}`,
     )
   }
@@ -79,11 +78,11 @@ export async function repairLogLoss(
     others.length === 1
       ? `. If it has no leader: vearchctl partitions salvage ${id}`
       : `. If most replicas have a damaged log: vearchctl partitions restore ${id}`
-  if (!mayFetch) throw new CodedError('DATA_CORRUPT', `${lost}; it will be restored from its leader${advice}`)
+  if (!mayFetch) throw dataCorrupt(`${lost}; it will be restored from its leader${advice}`)
   await restoreFromLeader(parts, signal).catch((cause: unknown) => {
     signal.throwIfAborted()
     const fault = `${lost}; restoring it from its leader failed: ${toCodedError(cause).detail}`
-    throw new CodedError('DATA_CORRUPT', `${fault}${advice}`)
+    throw dataCorrupt(`${fault}${advice}`)
   })
   return 0
 }

@@ -5,7 +5,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {noFailpoints} from '../../env/failpoints.js'
 import {isDamage} from '../../env/files/sealed-file.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {dataCorrupt, toCodedError} from '../../errors/coded-error.js'
 import {commandOf, decodeEntry} from '../../raftstore/group/entry-payload.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import {WriteAheadLog} from '../../raftstore/wal/write-ahead-log.js'
@@ -46,11 +46,11 @@ export async function* commandsAfter(env: Env, copy: QuarantinedReplica, image: 
     const log = shared.group(copy.partition_id)
     const isContinued = gap({log, lostThrough}, image) === null
     if (tail !== undefined && !(isContinued && log.term(tail.index) === tail.term))
-      throw new CodedError('DATA_CORRUPT', `${directory} lacks entries from ${image.appliedIndex + 1} to ${tail.index}`)
+      throw dataCorrupt(`${directory} lacks entries from ${image.appliedIndex + 1} to ${tail.index}`)
     if (isContinued) for await (const entry of log.read(image.appliedIndex + 1)) yield [commandOf(decodeEntry(entry))]
   } catch (thrown) {
     const hint = sentence`to restore the checkpoint without the later writes, move ${directory} elsewhere`
-    throw isDamage(thrown) ? new CodedError('DATA_CORRUPT', toCodedError(thrown).detail, {hint}) : thrown
+    throw isDamage(thrown) ? dataCorrupt(toCodedError(thrown).detail, hint) : thrown
   } finally {
     await shared.close()
   }

@@ -8,7 +8,7 @@ import {sentence} from '../../entity/sentence.js'
 import {fieldsVersionOf, identityOf, isSameSpace, type Space} from '../../entity/space.js'
 import {bytesBelow, type Disk} from '../../env/disk.js'
 import {noFailpoints} from '../../env/failpoints.js'
-import {CodedError, refused, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, refused, toCodedError} from '../../errors/coded-error.js'
 import {Checkpoints} from '../checkpoint/checkpoints.js'
 import {type ReplayHost, replayLog} from '../checkpoint/log-replay.js'
 import {emptyState, type FirstState} from '../checkpoint/partition-backup.js'
@@ -70,8 +70,7 @@ export async function firstStateIn(
   const {disk} = host.env
   const {directory, partition_id: id} = copy
   const found = await newestImage(disk, directory, id)
-  if (found === null)
-    throw new CodedError('DATA_CORRUPT', sentence`${directory} has no usable state of partition ${id}`)
+  if (found === null) throw dataCorrupt(sentence`${directory} has no usable state of partition ${id}`)
   const {image, writeEngine} = found
   if (!isSameSpace(image.space, space)) {
     throw refused(

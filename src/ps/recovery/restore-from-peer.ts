@@ -13,7 +13,7 @@
 import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {SpaceIdentity} from '../../entity/space.js'
 import type {Address} from '../../env/net/network.js'
-import {CodedError, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, toCodedError} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import {fetchIntact} from '../checkpoint/checkpoint-transfer.js'
 import type {ReplicaRecords} from '../checkpoint/checkpoints.js'
@@ -39,10 +39,7 @@ export async function restoreFromPeer(parts: PeerRestoreParts, signal: AbortSign
   const [newest] = await checkpoints.list()
   if (newest !== undefined && newest.appliedIndex > log.lastIndex) {
     const detail = `the log ends at entry ${log.lastIndex}, before the checkpoint of entry ${newest.appliedIndex}`
-    throw new CodedError(
-      'DATA_CORRUPT',
-      `${detail}: votes and acknowledged writes of this replica may be lost, so it cannot be restored`,
-    )
+    throw dataCorrupt(`${detail}: votes and acknowledged writes of this replica may be lost, so it cannot be restored`)
   }
   const request = {...named(parts), atLeast: Math.max(log.firstIndex - 1, damagedEntry)}
   await fromAnyMember(parts, signal, async (node, from) => {
@@ -108,7 +105,7 @@ async function fromAnyMember(
       faults.push(`node ${node}: ${toCodedError(thrown).message.replace(/; restoring it from .*/s, '')}`)
     }
   }
-  throw new CodedError('DATA_CORRUPT', faults.length === 0 ? 'the partition has no other replica' : faults.join('; '))
+  throw dataCorrupt(faults.length === 0 ? 'the partition has no other replica' : faults.join('; '))
 }
 
 function named({id: partitionId, owner}: PeerRestoreParts) {

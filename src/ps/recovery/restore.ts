@@ -8,7 +8,7 @@
 import type {OpenReplicaEngine, ReplicaEngine} from '../../engine/engine.js'
 import {isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {dataCorrupt} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import type {Checkpoint, ReplicaRecords} from '../checkpoint/checkpoints.js'
 import type {PartitionFiles} from '../replica/partition-files.js'
@@ -57,7 +57,7 @@ export async function restoreState(from: RestoreFrom): Promise<Restored> {
     from.events.error('partition.checkpoint.refused', {checkpoint: checkpoint.appliedIndex, fault: restored})
   }
   if (faults.length === 0) faults.push('there is no checkpoint')
-  throw new CodedError('DATA_CORRUPT', `${from.files.data} contains no usable state: ${faults.join('; ')}`)
+  throw dataCorrupt(`${from.files.data} contains no usable state: ${faults.join('; ')}`)
 }
 
 /**

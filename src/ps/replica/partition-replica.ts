@@ -7,7 +7,7 @@ import type {Space} from '../../entity/space.js'
 import type {Log} from '../../env/log.js'
 import type {Address} from '../../env/net/network.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, refused} from '../../errors/coded-error.js'
 import {type MemberChange, type Membership, membershipsEqual} from '../../raft/membership.js'
 import type {RaftReport} from '../../raft/status.js'
 import type {GroupLog} from '../../raftstore/log.js'
@@ -481,5 +481,5 @@ export class PartitionReplica {
 
 function deletedWhileOpen(path: string): string {
   const detail = `${path} was deleted while the server was running; the documents can be read until it stops`
-  return new CodedError('DATA_CORRUPT', detail).message
+  return dataCorrupt(detail).message
 }

@@ -18,7 +18,7 @@ import {identityOf, type Space} from '../../entity/space.js'
 import {isDamage} from '../../env/files/sealed-file.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
-import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {type Membership, membershipOf} from '../../raft/membership.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import type {LogLoss} from '../../rpc/ps-messages.js'
@@ -412,7 +412,7 @@ export class ReplicaLifecycle {
           const {detail} = toCodedError(thrown)
           const fault = `${detail}; restoring it from another replica failed: ${toCodedError(cause).detail}`
           const next = damagedEntry > 0 ? '. A restart of the server replaces the damaged log' : ''
-          throw new CodedError('DATA_CORRUPT', `${fault}${next}`)
+          throw dataCorrupt(`${fault}${next}`)
         },
       )
       await this.#open()
@@ -479,10 +479,7 @@ export class ReplicaLifecycle {
     if (this.listedSpace !== null) await unshelve(host, files, this.listedSpace)
     const isThere = !(await files.isDiscarded()) && ((await files.hasSpace()) || (await this.#remake()))
     if (!isThere) {
-      throw new CodedError(
-        'DATA_CORRUPT',
-        `the metadata lists partition ${id} on this node, but ${files.meta} contains no partition`,
-      )
+      throw dataCorrupt(`the metadata lists partition ${id} on this node, but ${files.meta} contains no partition`)
     }
     if (this.isConverting) throw this.failure
     await this.#restoreParts().checkpoints.recover()

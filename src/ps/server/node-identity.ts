@@ -19,7 +19,7 @@ import {sentence} from '../../entity/sentence.js'
 import {type Disk, writeFileAtomic} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
-import {CodedError, refused} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, refused} from '../../errors/coded-error.js'
 import {partitionsOnDisk} from '../replica/partition-files.js'
 
 export interface NodeIdentity {
@@ -57,9 +57,10 @@ async function readOwnFile(disk: Disk, directory: string, cluster: string): Prom
   if (bytes === null) return null
   const record = parsed(bytes)
   if (record === null) {
-    throw new CodedError('DATA_CORRUPT', sentence`${path} does not contain a valid node id`, {
-      hint: `Restore ${fileName} from a backup. The list of servers in the metadata also shows the id of this node.`,
-    })
+    throw dataCorrupt(
+      sentence`${path} does not contain a valid node id`,
+      `Restore ${fileName} from a backup. The list of servers in the metadata also shows the id of this node.`,
+    )
   }
   if (record.ClusterName !== cluster) {
     const detail = sentence`${path} belongs to cluster ${record.ClusterName}, but the configuration is for cluster ${cluster}`
@@ -79,9 +80,10 @@ async function assertLog(disk: Disk, directory: string, {Id, LogId}: IdentityFil
   const isWhole = LogId === undefined ? (await hasLog(disk, directory)) || partitions.length === 0 : mark === LogId
   if (isWhole) return
   const found = mark === null ? 'is missing' : 'belongs to another node'
-  throw new CodedError('DATA_CORRUPT', `the raft log of node ${Id} ${found}: ${raftDirectory(directory)}`, {
-    hint: sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID --force=down brings back those without a majority elsewhere, and vearchctl node replace ${Id} --to NEW the others`,
-  })
+  throw dataCorrupt(
+    `the raft log of node ${Id} ${found}: ${raftDirectory(directory)}`,
+    sentence`Without this log, its earlier votes are unknown, so it must not run as node ${Id}. Move the original raft directory back. If it is lost, copy the data directory and keep it. Then move server_meta.txt and what is left of raft/ away, and start again: the server takes a new id and puts its replicas into quarantine. vearchctl partitions restore ID --force=down brings back those without a majority elsewhere, and vearchctl node replace ${Id} --to NEW the others`,
+  )
 }
 
 export async function hasLog(disk: Disk, directory: string): Promise<boolean> {

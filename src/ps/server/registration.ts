@@ -12,7 +12,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Registration} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import {BackOff} from '../../env/tasks/back-off.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, configError} from '../../errors/coded-error.js'
 import type {MasterAnswer, MasterClient} from './master-client.js'
 
 const pause = {firstMs: 200, mostMs: 5_000}
@@ -91,5 +91,5 @@ function refusal({master, status, msg}: Refusal, {cluster, nodeId}: Question): C
     const hint = sentence`This node is configured for cluster ${cluster}. Set the same global.name here and on the masters.`
     return new CodedError('FOREIGN_NODE_ID', said, {hint})
   }
-  return new CodedError('CONFIG_ERROR', `${said} (status ${status})`)
+  return configError(`${said} (status ${status})`)
 }

@@ -15,7 +15,7 @@ import type {Registration, StartedServer} from '../../entity/server.js'
 import {shellWord} from '../../entity/shell-word.js'
 import type {Disk} from '../../env/disk.js'
 import {readSealed, writeSealed} from '../../env/files/sealed-file.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {dataCorrupt} from '../../errors/coded-error.js'
 import type {MetaRepository} from '../../meta/repository.js'
 import {raftDirectory} from './node-identity.js'
 
@@ -62,11 +62,8 @@ export async function assertCurrent(
   const record = await repository.record<StartedServer>(key, call).catch(() => null)
   const found = await runsIn(disk, directory)
   if (found === null || found >= (record?.value.runs ?? 0)) return
-  throw new CodedError(
-    'DATA_CORRUPT',
+  throw dataCorrupt(
     sentence`${directory} is an old copy of the data of node ${node}: it lacks what the node acknowledged since`,
-    {
-      hint: sentence`put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace ${node} --to NEW. After that, a server on other ports can start with the copy, for partitions that are nowhere else. Only if all servers go back to copies of one moment, and lose all later writes: vearchctl meta delete ${shellWord(key)}`,
-    },
+    sentence`put the current directory back; if that is lost, start the server with an empty one and run vearchctl node replace ${node} --to NEW. After that, a server on other ports can start with the copy, for partitions that are nowhere else. Only if all servers go back to copies of one moment, and lose all later writes: vearchctl meta delete ${shellWord(key)}`,
   )
 }

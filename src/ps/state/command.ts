@@ -10,7 +10,7 @@ import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
 import {encodeJson, parseJson} from '../../entity/json.js'
 import {fieldsVersionMax, type Space} from '../../entity/space.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {dataCorrupt} from '../../errors/coded-error.js'
 import type {CopyPosition} from '../repartition/transfer-account.js'
 
 export interface WriteMarks {
@@ -80,8 +80,7 @@ export function decodeCommand(payload: Uint8Array): Command {
   const [writtenVersion, tag] = payload
   const body = payload.subarray(headerBytes)
   if (writtenVersion !== version) {
-    throw new CodedError(
-      'DATA_CORRUPT',
+    throw dataCorrupt(
       `a log entry has format version ${writtenVersion}, but this program only supports version ${version}`,
     )
   }
@@ -99,7 +98,7 @@ export function decodeCommand(payload: Uint8Array): Command {
     case tags.copied:
       return {kind: 'copied', ...parsed<Omit<Extract<Command, {kind: 'copied'}>, 'kind'>>(body)}
     default:
-      throw new CodedError('DATA_CORRUPT', `a log entry has the unknown type ${tag}`)
+      throw dataCorrupt(`a log entry has the unknown type ${tag}`)
   }
 }
 

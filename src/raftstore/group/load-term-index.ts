@@ -1,4 +1,4 @@
-import {CodedError} from '../../errors/coded-error.js'
+import {dataCorrupt} from '../../errors/coded-error.js'
 import {emptyTermIndex, pushEntry, type TermIndex} from '../../raft/term-index.js'
 import type {GroupLog} from '../log.js'
 import {decodeEntry} from './entry-payload.js'
@@ -12,7 +12,7 @@ export async function termIndexOf(log: GroupLog, appliedIndex: number): Promise<
   // A log that ends before the state has lost entries, and with them the votes of this node.
   if (appliedIndex + 1 < firstIndex || appliedIndex > lastIndex) {
     const detail = `the log of partition ${group} has entries ${firstIndex} to ${lastIndex}, which do not match its state at entry ${appliedIndex}`
-    throw new CodedError('DATA_CORRUPT', detail)
+    throw dataCorrupt(detail)
   }
   const termIndex = emptyTermIndex(firstIndex - 1, log.term(firstIndex - 1) ?? 0)
   for (let index = firstIndex; index <= appliedIndex; index++) {

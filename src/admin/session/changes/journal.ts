@@ -11,7 +11,7 @@ import {baseDirectory} from '../../../config/base-directory.js'
 import {stringifyJson} from '../../../entity/json.js'
 import type {Disk} from '../../../env/disk.js'
 import {appendPrivately} from '../../../env/files/private-file.js'
-import {CodedError, type Outcome} from '../../../errors/coded-error.js'
+import {type Outcome, refused} from '../../../errors/coded-error.js'
 import {objectLines} from '../loose-json.js'
 
 export interface JournalChange {
@@ -75,10 +75,11 @@ export class Journal {
     try {
       await appendPrivately(this.path, `${stringifyJson(entry)}\n`)
     } catch (cause) {
-      throw new CodedError('GUARD_FAILED', `cannot write the journal ${this.path}: ${(cause as Error).message}`, {
+      throw refused(
+        `cannot write the journal ${this.path}: ${(cause as Error).message}`,
+        'every change must be recorded first; set XDG_STATE_HOME to a writable directory',
         cause,
-        hint: 'every change must be recorded first; set XDG_STATE_HOME to a writable directory',
-      })
+      )
     }
   }
 }

@@ -7,7 +7,7 @@
 import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, notFound} from '../../../errors/coded-error.js'
+import {dataCorrupt, notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -26,9 +26,7 @@ export async function recordsUnder(meta: MetaReading, prefixes: readonly string[
 export function readableRecord({key, value}: Pick<KeyValue, 'key' | 'value'>): Readonly<Record<string, unknown>> {
   const reason = reasonBroken({value})
   if (reason === null) return decodeRecord(value)
-  throw new CodedError('DATA_CORRUPT', sentence`${key} cannot be read: ${reason}`, {
-    hint: shellCommand`vearchctl meta get ${key} --raw`,
-  })
+  throw dataCorrupt(sentence`${key} cannot be read: ${reason}`, shellCommand`vearchctl meta get ${key} --raw`)
 }
 
 /** Null if the value is a JSON object. */

@@ -14,7 +14,7 @@ import type {ObjectStore} from '../../../backup/object-calls.js'
 import {readVearchBackup, type VearchBackup, vearchFileFault} from '../../../backup/vearch-backup.js'
 import type {SpaceBackup} from '../../../entity/backup.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError, isError, misuse, notFound, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, dataCorrupt, isError, misuse, notFound, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import type {Product} from '../../session/product/product.js'
 
@@ -135,8 +135,7 @@ function vearchFigures({partitions, missing}: VearchBackup) {
 }
 
 function incomplete(missing: readonly number[]): CodedError {
-  return new CodedError(
-    'DATA_CORRUPT',
+  return dataCorrupt(
     `not complete: it lacks ${missing.length === 1 ? 'partition' : 'partitions'} ${missing.join(', ')}`,
   )
 }

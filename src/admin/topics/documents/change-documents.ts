@@ -5,7 +5,7 @@
 
 import {isObject, ownField} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, misuse, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
@@ -91,10 +91,11 @@ async function deleteSome(calls: MasterCalls, {db, space}: SpaceName, which: obj
   } catch (thrown) {
     const {errorName, said, outcome} = toCodedError(thrown)
     if (/^unsupported operator: (?:AND|OR)$/.test(String(said.detail)))
-      throw new CodedError('USAGE', sentence`these routers take no filter that has both && and ||`, {
-        cause: thrown,
-        hint: sentence`delete the parts one after the other`,
-      })
+      throw misuse(
+        sentence`these routers take no filter that has both && and ||`,
+        sentence`delete the parts one after the other`,
+        thrown,
+      )
     if (before === 0 && outcome === 'rejected') throw thrown
     const detail = sentence`stopped after at least ${before + deleted} documents were deleted: ${said.detail}`
     const hint = sentence`to delete the rest, run the command again`

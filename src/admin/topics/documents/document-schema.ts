@@ -4,7 +4,7 @@ import {readDate} from '../../../entity/field-number.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError, isError} from '../../../errors/coded-error.js'
+import {CodedError, isError, notFound} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {cachePath, spacePath} from '../entities/master-request.js'
@@ -63,10 +63,11 @@ async function describedSchema(calls: MasterCalls, {db, space}: SpaceName): Prom
   const {data} = await calls.get(spacePath(db, space)).catch((thrown: unknown) => {
     const isMissing = thrown instanceof CodedError && /_NOT_EXIST$/.test(thrown.errorName)
     if (!isMissing) throw thrown
-    throw new CodedError('NOT_FOUND', sentence`space ${`${db}/${space}`} does not exist`, {
-      cause: thrown,
-      hint: sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
-    })
+    throw notFound(
+      sentence`space ${`${db}/${space}`} does not exist`,
+      sentence`to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into ${shellWord(db)}/${shellWord(space)} --create`,
+      thrown,
+    )
   })
   const answer = isObject(data) ? data : {}
   const {schema, doc_num: documents = 0, partition_num: expected = 0, partitions, partition_rule: rule} = answer

@@ -8,7 +8,7 @@ import {basicAuth} from '../../../entity/basic-auth.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Clock} from '../../../env/clock.js'
-import {CodedError, notFound} from '../../../errors/coded-error.js'
+import {CodedError, configError, notFound} from '../../../errors/coded-error.js'
 import {errorNameOf} from '../../../errors/codes.js'
 import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
 import {type HttpReply, httpCall} from '../../session/http-call.js'
@@ -150,7 +150,7 @@ function answerIn(reply: HttpReply): Answer {
   }
   const name = errorNameOf(code)
   if (status === 401 || name === 'AUTHENTICATION_FAILED') throw refusedAccount(reason)
-  if (status === 403) throw new CodedError('CONFIG_ERROR', reason)
+  if (status === 403) throw configError(reason)
   if (/err:\[(?:db|space)_not_exist\]/.test(reason)) throw notFound(reason)
   // Code 1 with status 500 is a limit on requests or memory.
   const isTransient =

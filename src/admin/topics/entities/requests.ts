@@ -4,7 +4,7 @@ import {isObject, parseJson} from '../../../entity/json.js'
 import {jsonFault} from '../../../entity/json-fault.js'
 import type {Role} from '../../../entity/role.js'
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError, misuse, refused} from '../../../errors/coded-error.js'
+import {misuse, refused} from '../../../errors/coded-error.js'
 import {withOtherReplicaCount} from '../../../master/replicas/space-replicas.js'
 import type {Keys} from '../../../meta/keys.js'
 import {counted} from '../../messages/message.js'
@@ -182,10 +182,11 @@ function schemaIn(text: string): Readonly<Record<string, unknown>> {
     const fault = text.trim() === '' ? null : jsonFault(text)
     if (fault !== null) {
       const isFileName = /^[\w./~-]+$/.test(text)
-      throw new CodedError('USAGE', sentence`the schema is not JSON: line ${fault.line}: ${fault.text}`, {
+      throw misuse(
+        sentence`the schema is not JSON: line ${fault.line}: ${fault.text}`,
+        isFileName ? sentence`to read it from a file: @${text}` : (fault.hint ?? schemaExample),
         cause,
-        hint: isFileName ? sentence`to read it from a file: @${text}` : (fault.hint ?? schemaExample),
-      })
+      )
     }
   }
   throw misuse(sentence`the schema is not a JSON object`, schemaExample)

@@ -9,7 +9,7 @@ import {Buffer} from 'node:buffer'
 import {isObject, numberIfExact} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, notFound} from '../../../errors/coded-error.js'
+import {dataCorrupt, notFound} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord, exactText, textOrBase64} from '../../../meta/repository.js'
@@ -130,9 +130,7 @@ export async function getMeta(meta: MetaReading, asked: string, as: Decoding): P
 function decodedAs(as: Exclude<Decoding, 'auto'>, {key, value}: KeyValue): unknown {
   const bytes = Buffer.from(value)
   const isNot = (what: string) =>
-    new CodedError('DATA_CORRUPT', `the value of ${key} is not ${what}`, {
-      hint: shellCommand`vearchctl meta get ${key} --hex`,
-    })
+    dataCorrupt(`the value of ${key} is not ${what}`, shellCommand`vearchctl meta get ${key} --hex`)
   switch (as) {
     case 'text':
       return textOrBase64(value)

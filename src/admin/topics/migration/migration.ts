@@ -11,7 +11,7 @@ import {vectorFields} from '../../../engine/vectors/vector-field.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, dataCorrupt, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
 import {PasswordHasher} from '../../../master/accounts/password.js'
 import {counted} from '../../messages/message.js'
@@ -55,8 +55,7 @@ export async function prepareClusterMigration(
   await target.require('receiveMigration')
   // Its object would seem to be deleted.
   const [unreadable] = brokenWarnings(there)
-  if (unreadable !== undefined)
-    throw new CodedError('DATA_CORRUPT', unreadable, {hint: 'vearchctl doctor --context SOURCE'})
+  if (unreadable !== undefined) throw dataCorrupt(unreadable, 'vearchctl doctor --context SOURCE')
   const plan = new MigrationPlan(there, here, state.owned)
   planSpaces(plan, choices)
   if (choices.hasAccounts) await planAccounts(plan, new PasswordHasher(target.env.random))

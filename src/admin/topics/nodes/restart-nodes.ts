@@ -13,7 +13,7 @@ import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-wor
 import {assertOwnData} from '../../../env/process/data-owner.js'
 import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
-import {CodedError, misuse, refused} from '../../../errors/coded-error.js'
+import {CodedError, configError, misuse, refused} from '../../../errors/coded-error.js'
 import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -125,9 +125,7 @@ async function placesOfFile(session: Session, conf: string, {metadata}: ClusterS
   const {config} = await readConfig(session.env, conf)
   const directory = config?.global.data[0]
   if (directory === undefined)
-    throw new CodedError('CONFIG_ERROR', `${conf} sets no data directory`, {
-      hint: shellCommand`vearchctl config lint ${conf}`,
-    })
+    throw configError(`${conf} sets no data directory`, shellCommand`vearchctl config lint ${conf}`)
   return [{conf, directory, words: ['node', 'start', 'ps', '--conf', conf]}]
 }
 

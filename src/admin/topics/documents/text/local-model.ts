@@ -2,7 +2,7 @@
 import {createRequire} from 'node:module'
 import {resolve} from 'node:path'
 import {sentence} from '../../../../entity/sentence.js'
-import {CodedError, notFound} from '../../../../errors/coded-error.js'
+import {notFound} from '../../../../errors/coded-error.js'
 import type {EmbeddingModel, ModelOptions, ModelResult} from './model.js'
 
 const packageName = '@huggingface/transformers'
@@ -49,10 +49,11 @@ async function loaded(model: string, {env, environment, onNote}: ModelOptions): 
     if (environment.HF_ENDPOINT) library.env.remoteHost = environment.HF_ENDPOINT
     return await library.pipeline('feature-extraction', model, loadOptions)
   } catch (cause) {
-    throw new CodedError('NOT_FOUND', sentence`cannot load the model ${model}: ${(cause as Error).message}`, {
+    throw notFound(
+      sentence`cannot load the model ${model}: ${(cause as Error).message}`,
+      sentence`a local model is a folder, or a name on huggingface.co, with onnx/model.onnx; for the model of an endpoint, add --embed-url`,
       cause,
-      hint: sentence`a local model is a folder, or a name on huggingface.co, with onnx/model.onnx; for the model of an endpoint, add --embed-url`,
-    })
+    )
   } finally {
     timer.cancel()
   }
