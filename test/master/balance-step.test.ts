@@ -52,6 +52,22 @@ test.each(['replicas', 'disk'] as const)('the steps for %s end, and keep replica
   )
 })
 
+test('a new server gets its share of each space, not all of the smallest', () => {
+  const groups = Array.from({length: 24}, (_, at) => [(at % 3) + 1])
+  const sizes = groups.map((_, at) => (at < 12 ? 1 : 20))
+  for (;;) {
+    const view = viewOf(groups)
+    const halves = [...view.spaces.values()].flatMap((space) =>
+      [0, 12].map((at) => [at, {...space, partitions: space.partitions.slice(at, at + 12)}] as const),
+    )
+    const spaces = new Map(halves) as unknown as BalanceView['spaces']
+    const step = replicaStep({...view, spaces}, statsOf(groups, sizes), {by: 'replicas', antiAffinity: 0})
+    if (step === null) break
+    groups[step.partition - 1] = [step.to]
+  }
+  expect([groups.slice(0, 12), groups.slice(12)].map((space) => spread(space.flat()))).toEqual([0, 0])
+})
+
 test('a server that leads five of six partitions gives up three', () => {
   const groups = [...Array.from({length: 5}, () => [1, 2, 3]), [2, 1, 3]]
   const given = []

@@ -98,18 +98,26 @@ export function replicaStep(
   {by, antiAffinity}: {readonly by: 'replicas' | 'disk'; readonly antiAffinity: AntiAffinity},
 ): BalanceStep | null {
   const infos = infosOf(stats)
-  const held = [...view.spaces.values()].flatMap((space) =>
-    space.partitions.flatMap(({id, replicas = []}) =>
-      replicas.map((from) => ({space, id, replicas, from, bytes: infos.get(from)?.get(id)?.size ?? 0})),
-    ),
-  )
+  const open = [...view.servers.keys()].filter((node) => !view.cordoned.has(node))
+  const held = [...view.spaces.values()].flatMap((space) => {
+    const counts = tally(space.partitions.flatMap(({replicas = []}) => replicas))
+    const fewest = Math.min(...open.map((node) => counts.get(node) ?? 0))
+    return space.partitions.flatMap(({id, replicas = []}) =>
+      replicas.map((from) => {
+        const surplus = (counts.get(from) ?? 0) - fewest
+        return {space, id, replicas, from, surplus, bytes: infos.get(from)?.get(id)?.size ?? 0}
+      }),
+    )
+  })
   const weight = (bytes: number, node: NodeId) =>
     by === 'disk' ? bytes / (stats.get(node)?.fs.total_in_bytes || 1) : 1
   const load = new Map<NodeId, number>()
   const loadOf = (node: NodeId) => load.get(node) ?? 0
   for (const {from, bytes} of held) load.set(from, loadOf(from) + weight(bytes, from))
-  // A large replica evens out disks fastest, and a small one evens out numbers most cheaply.
-  held.sort((a, b) => loadOf(b.from) - loadOf(a.from) || (by === 'disk' ? b.bytes - a.bytes : a.bytes - b.bytes))
+  // A large replica evens out disks fastest, and a small one evens out numbers most cheaply. The surplus comes first, or a new
+  // server would get all partitions of the smallest space.
+  held.sort((a, b) => (by === 'disk' ? b.bytes - a.bytes : b.surplus - a.surplus || a.bytes - b.bytes))
+  held.sort((a, b) => loadOf(b.from) - loadOf(a.from))
   const labelOf = labelsOf(view, antiAffinity)
   for (const {space, id, replicas, from, bytes} of held) {
     if (view.cordoned.has(from) || weight(bytes, from) === 0) continue
