@@ -87,10 +87,15 @@ For a backup of another cluster, name that cluster with --of-cluster.`
           ? sentence`space ${`${db}/${name}`} is still being restored or created; see vearchctl tasks list`
           : sentence`space ${`${db}/${name}`} exists already, and was not restored`,
       )
+      const older = rows.flatMap(({space, version, logUntil}) =>
+        logUntil === undefined
+          ? []
+          : sentence`${space} lacks the writes since backup ${version}; to get them from the shipped log, restore with --at ${logUntil}`,
+      )
       return {
         rows,
         source: store.place,
-        warnings: [...warnings, ...refusals.map(({detail}) => detail)],
+        warnings: [...older, ...warnings, ...refusals.map(({detail}) => detail)],
         view: backupTaskView,
       }
     })

@@ -51,6 +51,8 @@ export const backupsChinese = {
   'its backup {version} has vanished from {place}, maybe with earlier ones and the log: is the storage mounted? A new backup is there now':
     '其备份 {version} 已从 {place} 消失，更早的备份和日志可能也已消失：存储是否已挂载？现在那里有一个新备份',
   'restoring to {}': '恢复到 {0}',
+  '{} lacks the writes since backup {}; to get them from the shipped log, restore with --at {}':
+    '{0} 缺少备份 {1} 之后的写入；要从归档的日志取回它们，请用 --at {2} 恢复',
   'the shipped log is damaged: choose an earlier --at, or leave it out':
     '归档的日志已损坏：请选择更早的 --at，或省略它',
   'its schedule has made no backup since {at}': '其备份计划自 {at} 起没有产生备份',

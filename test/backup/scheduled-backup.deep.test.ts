@@ -132,6 +132,9 @@ test('a mass delete is undone by a restore to the second before it', async () =>
   expect(await restoredAt(began - 1)).toEqual(refused(/no backup was complete by then; the nearest time/))
   expect(await restoredAt(now() + 3_600)).toEqual(refused(/the log is not shipped that far; the nearest time/))
   expect((await cli('doctor', 'VC175')).body.data).toEqual([])
+  const {body: plain} = await cli('backup', 'restore', 'db/items', '--from', storage, '--as=db/plain', '--replicas=1')
+  const advised = /db\/plain lacks the writes since .* --at (\S+)$/.exec(plain.warnings?.join() ?? '')?.[1]
+  expect(Date.parse(String(advised)) / 1_000).toBeGreaterThanOrEqual(afterwards)
 
   if (process.env.GOLDEN !== 'write') return
   await mkdir(golden, {recursive: true})

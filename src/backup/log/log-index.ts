@@ -93,6 +93,13 @@ export function restorablePeriods(backup: SpaceBackup, runs: readonly LogRun[]):
   return periods
 }
 
+/** The last second to which the backup and the log can restore; undefined if the log has no entry after the backup. */
+export function laterWritesUntil(backup: SpaceBackup, runs: readonly LogRun[]): number | undefined {
+  const {tracks = {}} = runContinuing(backup, runs) ?? {}
+  const hasMore = backup.partitions.some((one) => (tracks[one.partition_id]?.index ?? 0) > one.applied_index)
+  return hasMore ? restorablePeriods(backup, runs).at(-1)?.[1] : undefined
+}
+
 export function secondText(second: number): string {
   return isoTime(second).replace('.000', '')
 }

@@ -6,7 +6,7 @@
  */
 import {backupNames, damageOnly, newestBackup, readBackup, readListedBackup} from '../../backup/backup-catalogue.js'
 import {type BackedUpSpace, recordKey, trackPrefix} from '../../backup/backup-layout.js'
-import type {LogRun} from '../../backup/log/log-index.js'
+import {type LogRun, laterWritesUntil, readLogIndex} from '../../backup/log/log-index.js'
 import {restorePoint} from '../../backup/log/restore-point.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
@@ -34,6 +34,9 @@ export interface RestoreRequest {
   readonly replicaNum?: number
 }
 
+/** `log_until`: a restore to this second would have writes that this one leaves out. */
+type BegunRestore = BegunBackup & {readonly log_until?: number | undefined}
+
 interface Origin {
   readonly source: BackedUpSpace
   readonly backup: SpaceBackup
@@ -56,7 +59,7 @@ export class Restores {
   ) {}
 
   /** Resolves when the backup is found and the name is free; the restore goes on after that. */
-  async begin(dbName: string, spaceName: string, request: RestoreRequest, call: Call): Promise<BegunBackup> {
+  async begin(dbName: string, spaceName: string, request: RestoreRequest, call: Call): Promise<BegunRestore> {
     requireValidName('space', spaceName)
     const {value: db} = await findDb(this.dependencies, dbName, call)
     const present = await spaceOrNull(this.dependencies, db, spaceName, call)
@@ -70,6 +73,8 @@ export class Restores {
       at === undefined
         ? {backup: await foundBackup(store, source, version), run: null}
         : await restorePoint(store, source, {at, version})
+    // A log that cannot be read must not prevent the restore that does without it.
+    const unapplied = at === undefined ? await readLogIndex(store, source).catch(() => []) : []
     const {version_id, backup_id} = backup
     const subject = {
       db_name: db.name,
@@ -84,7 +89,7 @@ export class Restores {
       task.plan(backup.partitions.length * plan.replica_num)
       await creation.createPlanned(db.name, plan, this.#contentOf({backup, run, source}, request, task), own)
     })
-    return {backup_id, version_id}
+    return {backup_id, version_id, log_until: laterWritesUntil(backup, unapplied)}
   }
 
   /** Restores every space that has the requested version in the storage; without a version, every space from its newest backup. */
@@ -108,7 +113,7 @@ export class Restores {
       begun = await this.begin(dbName, space, {...request, source: {...request.source, space}}, call)
     }
     if (begun === null) throw noBackup(store, `db:[${source.db}] of cluster ${source.cluster}`, request.version, [])
-    return begun
+    return {backup_id: begun.backup_id, version_id: begun.version_id}
   }
 
   progress(db: string, space: string, call: Call): Promise<BackupProgress> {

@@ -132,7 +132,8 @@ function endOfRun(command: Command, id: PartitionId, fieldsVersion: number): str
   if (command.kind === 'take') return changed('partitions')
   if (command.kind !== 'updateSpace' && command.kind !== 'changeIndexes') return undefined
   if (fieldsVersionOf(command.space) > fieldsVersion) return changed('fields')
-  if (command.kind === 'changeIndexes') return changed('indexes')
+  if (command.kind === 'changeIndexes')
+    return command.add.length + command.remove.length > 0 ? changed('indexes') : 'the space was undeleted or recovered'
   const role = partitionRole(command.space, id)
   return role === 'serving' || role === 'copied' ? undefined : changed('partitions')
 }

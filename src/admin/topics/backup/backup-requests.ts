@@ -122,7 +122,8 @@ export async function carryOutTask(
     const {value} = await writer.request({action, request: requestLine(request)}, () =>
       retries === 0 ? masters.call(method, path, body) : whenUndone(session, () => masters.call(method, path, body)),
     )
-    const version = isObject(value.data) ? String(value.data.version_id) : ''
+    const {version_id = '', log_until} = isObject(value.data) ? value.data : {}
+    const version = String(version_id)
     const progressPath =
       task === 'backup'
         ? `/backup${spacePath(db, space)}/versions/${encodeURIComponent(version)}/progress`
@@ -138,6 +139,7 @@ export async function carryOutTask(
         throw new CodedError(toCodedError(session.signal.reason).errorName, text, {hint, outcome: 'unknown'})
       })
     if (row.status === 'completed') {
+      if (typeof log_until === 'number') return {...row, logUntil: secondText(log_until)}
       if (!(await session.isVearch())) return row
       const name = {
         cluster: String(body.source_cluster_name ?? (await session.cluster())),
