@@ -23,25 +23,19 @@ import type {SpaceInfo} from '../entity/report.js'
 import {CodedError} from '../errors/coded-error.js'
 import {requireArguments, requireOptions} from '../errors/known-options.js'
 import type {SpaceDescription} from './client-types.js'
-import {pathPart, type RequestOptions, RouterRequests} from './router-request.js'
+import {type ClientOptions, pathPart, RouterRequests} from './router-request.js'
 import {SpaceClient} from './space-client.js'
 
 export {CodedError} from '../errors/coded-error.js'
 export type * from './client-types.js'
-export type {SpaceClient, SpaceInfo}
-
-export interface ClientOptions extends RequestOptions {
-  /** For a cluster that asks for accounts. */
-  readonly user?: string
-  readonly password?: string
-}
+export type {ClientOptions, SpaceClient, SpaceInfo}
 
 export class Client {
   readonly #requests: RouterRequests
 
   /** `routers` are URLs without a path. While one does not answer, the next is asked. */
   constructor(routers: string | readonly string[], options: ClientOptions = {}) {
-    requireOptions('Client', options, ['user', 'password', 'timeoutMs', 'signal'])
+    requireOptions('Client', options, ['user', 'password', 'timeoutMs', 'signal', 'fetch'])
     this.#requests = new RouterRequests(typeof routers === 'string' ? [routers] : routers, options)
   }
 

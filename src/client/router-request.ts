@@ -10,10 +10,18 @@ import {errorNameOf, etcdUnreachable} from '../errors/codes.js'
 import {neverSent} from '../errors/never-sent.js'
 import {killedByOperator, passingErrors} from '../errors/passing-errors.js'
 
-export interface RequestOptions {
+export interface ClientOptions {
+  /** For a cluster that asks for accounts. */
+  readonly user?: string
+  readonly password?: string
   /** The time for a request with all its repetitions; 30,000 ms if absent. */
   readonly timeoutMs?: number
   readonly signal?: AbortSignal
+  /** Replaces the global `fetch`, for example to present a certificate or to use a proxy. */
+  readonly fetch?: (
+    url: string,
+    request: {method: string; headers: Readonly<Record<string, string>>; signal: AbortSignal; body?: string},
+  ) => Promise<{readonly status: number; readonly headers: Pick<Headers, 'get'>; text(): Promise<string>}>
 }
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
@@ -40,7 +48,7 @@ export class RouterRequests {
 
   constructor(
     private readonly routers: readonly string[],
-    private readonly options: RequestOptions & {readonly user?: string; readonly password?: string},
+    private readonly options: ClientOptions,
   ) {
     if (routers.length === 0) throw paramError('a client needs the URL of a router')
     const wrong = routers.findIndex((url) => !/^https?:\/\/[^@?#]+$/i.test(url) || !URL.canParse(url))
@@ -49,6 +57,7 @@ export class RouterRequests {
     const {user, password, timeoutMs = timeoutMsDefault} = options
     if (!(Number.isFinite(timeoutMs) && timeoutMs > 0))
       throw paramError(`Client: timeoutMs is ${timeoutMs}, but takes a number of milliseconds above 0`)
+    if (typeof (options.fetch ?? fetch) !== 'function') throw paramError('Client: fetch takes a function')
     this.#headers = {
       'content-type': 'application/json',
       ...((user ?? password) === undefined ? {} : {authorization: basicAuth(user ?? 'root', password ?? '')}),
@@ -115,7 +124,7 @@ export class RouterRequests {
   }
 
   async #send<T>(kind: Kind, method: Method, path: string, body: string | undefined, leftMs: number) {
-    const {signal} = this.options
+    const {signal, fetch = globalThis.fetch} = this.options
     const doubt = kind === 'read' ? 'rejected' : 'unknown'
     const turn = this.#turn
     const router = (this.routers[turn % this.routers.length] ?? '').replace(/\/+$/, '')

@@ -212,6 +212,7 @@ describe('no option is ignored', () => {
 
   test.each<[string, (space: SpaceClient, client: Client) => unknown]>([
     ['an unknown option of a client', () => new Client('http://127.0.0.1:1', wrong({timeout: 5}))],
+    ['a fetch that is no function', () => new Client('http://127.0.0.1:1', {fetch: {} as never})],
     ['a time that is none', () => new Client('http://127.0.0.1:1', {timeoutMs: Number.NaN})],
     ['an unknown option of a search', (space) => space.search(wrong({vectors, where: filter}))],
     ['options after those of a search', (space) => space.search({vectors}, wrong({filter}))],

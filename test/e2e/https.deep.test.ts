@@ -3,7 +3,9 @@ import {copyFile, readFile, writeFile} from 'node:fs/promises'
 import {request} from 'node:https'
 import {dirname, join} from 'node:path'
 import type {TLSSocket} from 'node:tls'
+import {Agent, fetch} from 'undici'
 import {expect, it, onTestFinished} from 'vitest'
+import {Client} from '../../src/client/client.js'
 import {Authority} from '../harness/certificates.js'
 import {basic} from '../harness/cluster.js'
 import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
@@ -44,6 +46,13 @@ http_mutual = true
     await expect(fetch(`${cluster.url}/dbs`)).rejects.toThrow()
     // The command, and the router that asks the master for it, use HTTPS too.
     expect(await runJson(['db', 'create', 'shop', '-y', '--conf', cluster.conf])).toMatchObject({code: 0})
+    const dispatcher = new Agent({connect: {ca, ...own}})
+    onTestFinished(() => dispatcher.destroy())
+    const program = new Client(cluster.url.replace('http:', 'https:'), {
+      password: 'secret',
+      fetch: (url, init) => fetch(url, {...init, dispatcher}),
+    })
+    expect(await program.dbs()).toContain('shop')
     await untilHealthy(cluster.conf)
     await expectMismatchesToBlameNoProcess(cluster.conf, tables, authority.ca_file)
     await copyFile(renewed.key_file, key_file)
