@@ -46,7 +46,6 @@ STATE silent: the server has a lease but does not respond. ghost: partitions lis
       interrupt: this.interrupt,
       ...{pane, sort, filter, words},
       colors: hasColors(process.stdout, color),
-      catalogue: this.words.catalogue,
     })
     return {...shownRows([], paneView(pane)), isShown: true}
   }

@@ -5,8 +5,8 @@ import {type Cell, dim, nothing, painted} from '../output/table.js'
 import {fitted, type WidthOf} from '../output/text-width.js'
 import type {Tone, View} from '../output/view.js'
 import {healthTones, shareText} from '../views/health-view.js'
+import type {Say} from '../words.js'
 import {type RowOrder, selectedRow, type TopState, topPanes} from './top-state.js'
-import type {TopWords} from './top-words.js'
 
 /** The last known state of the cluster. */
 export interface TopSummary {
@@ -31,7 +31,7 @@ export interface TopScene {
   /** About the opened row; empty until they are there. */
   readonly details: readonly string[]
   readonly size: {readonly rows: number; readonly columns: number}
-  readonly words: TopWords
+  readonly say: Say
   readonly colors: boolean
   readonly widthOf: WidthOf
 }
@@ -74,71 +74,85 @@ function reversed(text: string): string {
   return `\u001B[7m${text}\u001B[27m`
 }
 
-function detailLines({state, details, words}: TopScene): Span[][] {
+function detailLines({state, details, say}: TopScene): Span[][] {
   const {pane, name} = state.opened ?? {pane: state.pane, name: ''}
-  return [[[words.opened(pane, name), 'dim']], ...details.map((line): Span[] => [[line]])]
+  const title = pane === 'partitions' ? say`partition ${name}; Esc goes back` : say`node ${name}; Esc goes back`
+  return [[[title, 'dim']], ...details.map((line): Span[] => [[line]])]
 }
 
 /** The most important lines come first; the others are dropped on a low screen. */
 function headOf(scene: TopScene, range: Range): Span[][] {
-  const {summary, words} = scene
+  const {summary, say} = scene
   return [
-    summary === null ? [[words.asking, 'dim']] : healthLine(summary, scene),
+    summary === null ? [[say`connecting`, 'dim']] : healthLine(summary, scene),
     ageLine(scene),
     paneLine(scene, range),
-    ...(summary === null || summary.reason === null ? [] : [reasonLine(summary.health, summary.reason, words)]),
+    ...(summary === null || summary.reason === null ? [] : [reasonLine(summary.health, summary.reason, say)]),
   ]
 }
 
-function healthLine({cluster, health}: TopSummary, {words, fault}: TopScene): Span[] {
+function healthLine({cluster, health}: TopSummary, {say, fault}: TopScene): Span[] {
   const {word, writable, readable, nodes} = health
   const known = Object.values(nodes).reduce((sum, count) => sum + count, 0)
   return [
     [`${cluster} `],
     // outdated health has no color
     [word, fault === null ? healthTones[word] : null],
-    [`${gap}${words.writable} ${shareText(writable)}${gap}${words.readable} ${shareText(readable)}`],
-    [`${gap}${words.servers} ${nodes.up + nodes.leased}/${known}`],
+    [`${gap}${say`writable`} ${shareText(writable)}${gap}${say`readable`} ${shareText(readable)}`],
+    [`${gap}ps ${nodes.up + nodes.leased}/${known}`],
   ]
 }
 
-function ageLine({summary, state, ageSeconds, fault, words}: TopScene): Span[] {
-  const age: Span[] = summary === null ? [] : [[words.age(ageSeconds), fault === null ? 'dim' : 'bad']]
-  const paused: Span[] = state.isPaused ? [[words.paused, 'uncertain']] : []
+function ageLine({summary, state, ageSeconds, fault, say}: TopScene): Span[] {
+  const age: Span[] = summary === null ? [] : [[say`${ageSeconds} s old`, fault === null ? 'dim' : 'bad']]
+  const paused: Span[] = state.isPaused ? [[say`PAUSED`, 'uncertain']] : []
   const about: Span[] =
-    fault !== null ? [[words.notHeard(fault), 'bad']] : summary === null ? [] : [[summary.place, 'dim']]
+    fault !== null ? [[say`unreachable: ${fault}`, 'bad']] : summary === null ? [] : [[summary.place, 'dim']]
   return [...paused, ...age, ...about].flatMap((span, at) => (at === 0 ? [span] : [[gap] as const, span]))
 }
 
 /** A narrower screen names only the pane that it shows. */
 const allTabsColumnsMin = 60
 
-function paneLine({state, rows, words, size}: TopScene, {first, page}: Range): Span[] {
+function paneLine({state, rows, say, size}: TopScene, {first, page}: Range): Span[] {
   const order = state.orders[state.pane]
+  const names = {nodes: say`nodes`, partitions: say`partitions`, routers: say`routers`, masters: say`masters`}
   const tabs = (size.columns < allTabsColumnsMin ? [state.pane] : topPanes).map(
-    (pane): Span => (pane === state.pane ? [`[${words.panes[pane]}]`, 'reverse'] : [` ${words.panes[pane]} `]),
+    (pane): Span => (pane === state.pane ? [`[${names[pane]}]`, 'reverse'] : [` ${names[pane]} `]),
   )
-  const range = words.rows(Math.min(first + 1, rows.length), Math.min(first + page, rows.length), rows.length)
+  const range = say`${Math.min(first + 1, rows.length)}-${Math.min(first + page, rows.length)} of ${rows.length}`
   return [
     ...tabs,
     [`${gap}${range}`, 'dim'],
     [order === null ? '' : `${gap}${order.column}${arrow(order)}`, 'dim'],
-    [`${gap}${words.keysHint}`, 'dim'],
+    [`${gap}${say`? keys`}`, 'dim'],
   ]
 }
 
-function reasonLine({reasons}: Health, reason: string, words: TopWords): Span[] {
+function reasonLine({reasons}: Health, reason: string, say: Say): Span[] {
   return [
     [reason, 'uncertain'],
-    [reasons.length > 1 ? `${gap}${words.andMore(reasons.length - 1)}` : '', 'dim'],
+    [reasons.length > 1 ? `${gap}${say`and ${reasons.length - 1} more`}` : '', 'dim'],
   ]
 }
 
 /** As many keys on a line as fit, because the rows need the height. */
-function keyLines({words, size, widthOf}: TopScene): Span[][] {
+function keyLines({say, size, widthOf}: TopScene): Span[][] {
+  const keys = [
+    ['n p o m Tab', say`nodes, partitions, routers, masters`],
+    ['← →', say`sort by another column`],
+    ['r', say`reverse the order`],
+    ['↑ ↓ k j', say`scroll by one row`],
+    ['Enter', say`show the details of the marked row`],
+    ['PgUp PgDn', say`scroll by one page`],
+    ['Home End', say`go to the first or last row`],
+    ['Space', say`pause or continue`],
+    ['?', say`show or hide this help`],
+    ['q Ctrl-C', say`quit`],
+  ] as const
   const lines: Span[][] = []
   let used = size.columns
-  for (const [key, does] of words.keys) {
+  for (const [key, does] of keys) {
     const width = widthOf(`${key} ${does}`)
     if (used + gap.length + width > size.columns) {
       lines.push([[key], [` ${does}`, 'dim']])

@@ -29,7 +29,6 @@ import {Screen, type ScreenOptions} from './screen.js'
 import {type TopSummary, topLines} from './top-lines.js'
 import {firstState, type OpenedRow, pressed, type RowOrder, type TopPane, type TopState} from './top-state.js'
 import {paneRows, paneView} from './top-views.js'
-import {topWords} from './top-words.js'
 
 export interface TopReading {
   readonly snapshot: ClusterSnapshot
@@ -49,7 +48,6 @@ export interface TopOptions {
   readonly filter: string | null
   readonly colors: boolean
   readonly words: Words
-  readonly catalogue: Catalogue
 }
 
 /** The age is repainted this often. */
@@ -136,7 +134,7 @@ class Top {
   }
 
   async #collect(signal: AbortSignal): Promise<void> {
-    const {readCluster, clock, catalogue, words} = this.options
+    const {readCluster, clock, words} = this.options
     const atMs = clock.nowMs()
     try {
       const {snapshot, routers} = await readCluster(signal)
@@ -147,7 +145,7 @@ class Top {
       const health = healthOf(snapshot)
       await nextTurn(clock)
       const [first] = health.reasons
-      const reason = first === undefined ? null : messageText(first, catalogue)
+      const reason = first === undefined ? null : messageText(first, words.catalogue)
       const summary = {cluster: snapshot.metadata.keys.cluster, place: originOf(snapshot), health, reason}
       this.#seen = {snapshot, routers, summary, atMs}
       this.#fault = null
@@ -178,7 +176,7 @@ class Top {
         view: this.#view,
         details: this.#detailsNow(),
         size: this.#screen.size,
-        words: topWords(words),
+        say: words.say,
         colors,
         widthOf: this.widthOf,
       })
@@ -204,7 +202,7 @@ class Top {
     if (isSame && known.of === seen) return known.lines
     const fresh = {of: seen, row, lines: isSame ? known.lines : []}
     this.#details = fresh
-    const source = {snapshot: seen.snapshot, catalogue: this.options.catalogue, width: this.#screen.size.columns}
+    const source = {snapshot: seen.snapshot, catalogue: this.options.words.catalogue, width: this.#screen.size.columns}
     void rowDetail(row, source).then(
       (found) => {
         // the user may have opened another row in the meantime

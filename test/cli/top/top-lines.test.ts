@@ -7,7 +7,6 @@ import {healthOf} from '../../../src/admin/diagnosis/health/health.js'
 import {type TopScene, topLines} from '../../../src/cli/top/top-lines.js'
 import {firstState, type TopPane, topPanes} from '../../../src/cli/top/top-state.js'
 import {paneRows} from '../../../src/cli/top/top-views.js'
-import {topWords} from '../../../src/cli/top/top-words.js'
 import {englishWords} from '../../../src/cli/words.js'
 import {nodeId} from '../../../src/entity/ids.js'
 import {ClusterFixture, keys} from '../../admin/cluster-fixture.js'
@@ -26,7 +25,7 @@ function scene(pane: TopPane, over: Partial<TopScene> = {}): TopScene {
     ...paneRows(pane, snapshot),
     details: [],
     size: {rows: 24, columns: 120},
-    words: topWords(englishWords),
+    say: englishWords.say,
     colors: false,
     widthOf: stringWidth,
     ...over,
@@ -85,7 +84,7 @@ test('a screen of 40 columns shows only the most important columns, without shor
 
 test('the screen is available in Chinese, with its keys', () => {
   const state = {...firstState('nodes', null), showsKeys: true, isPaused: true}
-  expect(`\n${shown('nodes', {state, words: topWords(chineseWords)}).join('\n')}\n`).toMatchInlineSnapshot(`
+  expect(`\n${shown('nodes', {state, say: chineseWords.say}).join('\n')}\n`).toMatchInlineSnapshot(`
     "
     vearch OK  可写 2/2  可读 2/2  ps 4/4
     已暂停  1 秒前  etcd e1:2379, revision 90
@@ -181,7 +180,7 @@ test('the lines always fit the width and the height of the screen', () => {
       for (const rows of [1, 2, 3, 4, 5, 6, 12]) {
         for (const showsKeys of [false, true]) {
           const state = {...firstState(pane, {column: 'docs', isDescending: false}), showsKeys}
-          const over = {size: {rows, columns}, state, words: topWords(chineseWords), summary: reasoned, colors: true}
+          const over = {size: {rows, columns}, state, say: chineseWords.say, summary: reasoned, colors: true}
           const lines = shown(pane, over)
           const widths = lines.map((line) => stringWidth(stripVTControlCharacters(line)))
           expect({columns, rows, widest: Math.max(...widths) <= columns, fits: lines.length <= rows}).toEqual({
