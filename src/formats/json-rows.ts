@@ -23,19 +23,14 @@ type Names = readonly string[] | null
 /** `hasLines` is known once there are rows. */
 export type JsonRows = Pick<RowSource, 'hasLines' | 'columns' | 'pieces'>
 
-export function jsonLineRows(text: AsyncIterable<string>, path: string, names: Names): JsonRows {
-  const reader = new ObjectReader(names)
-  return {hasLines: true, columns: reader.columns, pieces: linePieces(text, reader, path)}
-}
-
-export function jsonListRows(text: AsyncIterable<string>, path: string, names: Names): JsonRows {
+export function jsonRows(text: AsyncIterable<string>, form: 'lines' | 'list', path: string, names: Names): JsonRows {
   const reader = new ObjectReader(names)
   return {
     get hasLines() {
       return !reader.isTable
     },
     columns: reader.columns,
-    pieces: listPieces(text, reader, path),
+    pieces: form === 'lines' ? linePieces(text, reader, path) : listPieces(text, reader, path),
   }
 }
 

@@ -10,7 +10,7 @@ import {misuse} from '../errors/coded-error.js'
 import {csvRows} from './csv-rows.js'
 import {closer, type FileBytes, openBytes, openForReading} from './file-bytes.js'
 import {textOfFile} from './file-text.js'
-import {jsonLineRows, jsonListRows} from './json-rows.js'
+import {jsonRows} from './json-rows.js'
 import {matrixHeader, matrixRows, npyCells, npyColumns, vecsVectors} from './matrix-rows.js'
 import {type FileFormat, fileFormats, type ReadingOptions, type RowSource} from './row-source.js'
 
@@ -48,10 +48,15 @@ async function rowsOf(
   const start = file.head.toString('latin1', 0, 4_096).replaceAll('\0', '')
   const text = () => textOfFile(file, options.encoding)
   // A format that is not read from beginning to end needs a file that is unpacked.
-  const wholeFile = async (): Promise<DiskFile> => {
+  const fromWholeFile = async <Rows>(read: (whole: DiskFile) => Rows | Promise<Rows>) => {
     const whole = await (isInput || file.isPacked ? spooled(env, file) : openForReading(env.disk, path))
     await close()
-    return whole
+    try {
+      return {bytes, close: closer(whole), hasLines: false, ...(await read(whole))}
+    } catch (thrown) {
+      await whole.close()
+      throw thrown
+    }
   }
   switch (format) {
     case 'csv':
@@ -64,35 +69,24 @@ async function rowsOf(
     case 'jsonl': {
       // The name is also given to a list of objects, and to lines that end with CR alone.
       const areLines = format === 'jsonl' && !/^[^[{]{0,3}\[\s*\{|^[^\n]*\}\r\{/.test(start)
-      const rows = (areLines ? jsonLineRows : jsonListRows)(text(), path, options.names)
+      const rows = jsonRows(text(), areLines ? 'lines' : 'list', path, options.names)
       return Object.assign(rows, {format, bytes, close})
     }
     case 'npy': {
       const header = matrixHeader(file)
       if (!header.isByColumns) return {format, bytes, close, hasLines: false, ...matrixRows(npyCells(file, header))}
-      const whole = await wholeFile()
       const onRows = (rows: number) => (bytes.read = Math.round(((bytes.total ?? 0) * rows) / (header.shape[0] ?? 1)))
-      const rows = matrixRows(npyColumns(whole, path, header), onRows)
-      return {format, bytes, close: closer(whole), hasLines: false, ...rows}
+      return fromWholeFile((whole) => ({format, ...matrixRows(npyColumns(whole, path, header), onRows)}))
     }
     case 'fvecs':
     case 'ivecs':
       return {format, bytes, close, hasLines: false, ...matrixRows(vecsVectors(file, format))}
     case 'xlsx':
-    case 'npz': {
-      const whole = await wholeFile()
-      const closeWhole = closer(whole)
-      try {
-        return {bytes, close: closeWhole, hasLines: false, ...(await archiveRows(whole, file, options))}
-      } catch (thrown) {
-        await closeWhole()
-        throw thrown
-      }
-    }
+    case 'npz':
+      return fromWholeFile((whole) => archiveRows(whole, file, options))
     case 'parquet': {
       const {parquetRows} = await import('./parquet-rows.js')
-      const rows = await parquetRows(await wholeFile(), file.path, bytes)
-      return {format, bytes, hasLines: false, ...rows}
+      return {format, ...(await fromWholeFile((whole) => parquetRows(whole, path, bytes)))}
     }
   }
 }

@@ -16,7 +16,6 @@ import {isObject, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
 import {CodedError, misuse} from '../errors/coded-error.js'
-import {closer} from './file-bytes.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {parquetValues} from './parquet-values.js'
 import type {Row, RowSource} from './row-source.js'
@@ -29,34 +28,28 @@ const groupBytesMax = 1024 ** 3
 
 const unnamedIndex = '__index_level_0__'
 
-export type ParquetRows = Pick<RowSource, 'columns' | 'pieces' | 'close'>
+export type ParquetRows = Pick<RowSource, 'columns' | 'pieces'>
 
-/** Takes over the file, which errors call `path`. `bytes.read` follows the rows. Errors: USAGE. */
+/** Errors call the file `path`. `bytes.read` follows the rows. Errors: USAGE. */
 export async function parquetRows(file: DiskFile, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
-  try {
-    const buffer = bufferOf(file, await file.size())
-    if (new TextDecoder().decode(await buffer.slice(Math.max(0, buffer.byteLength - 4))) === 'PARE')
-      throw encrypted(path)
-    const metadata = await parquetMetadataAsync(buffer, {geoparquet: false}).catch(damaged(path))
-    if (metadata.row_groups[0]?.columns.some((column) => column.crypto_metadata)) throw encrypted(path)
-    const columns = parquetSchema(metadata).children.map(({element}) => element.name)
-    const range = rangeIndexOf(metadata)
-    const index = range === null || columns.includes(range.name) ? null : range
-    const rest = pieces({path, buffer, metadata, columns, index, bytes})
-    const {value: first = []} = await rest.next()
-    const labelsAt = (at: number) => first.map(({cells}) => cells[at])
-    const names = (index === null ? columns : [...columns, index.name]).map((name, at) =>
-      name === unnamedIndex ? indexName(columns, labelsAt(at)) : name,
-    )
-    const all = async function* () {
-      yield first.splice(0)
-      yield* rest
-    }
-    return {columns: distinct(names), pieces: all(), close: closer(file)}
-  } catch (thrown) {
-    await file.close()
-    throw thrown
+  const buffer = bufferOf(file, await file.size())
+  if (new TextDecoder().decode(await buffer.slice(Math.max(0, buffer.byteLength - 4))) === 'PARE') throw encrypted(path)
+  const metadata = await parquetMetadataAsync(buffer, {geoparquet: false}).catch(damaged(path))
+  if (metadata.row_groups[0]?.columns.some((column) => column.crypto_metadata)) throw encrypted(path)
+  const columns = parquetSchema(metadata).children.map(({element}) => element.name)
+  const range = rangeIndexOf(metadata)
+  const index = range === null || columns.includes(range.name) ? null : range
+  const rest = pieces({path, buffer, metadata, columns, index, bytes})
+  const {value: first = []} = await rest.next()
+  const labelsAt = (at: number) => first.map(({cells}) => cells[at])
+  const names = (index === null ? columns : [...columns, index.name]).map((name, at) =>
+    name === unnamedIndex ? indexName(columns, labelsAt(at)) : name,
+  )
+  const all = async function* () {
+    yield first.splice(0)
+    yield* rest
   }
+  return {columns: distinct(names), pieces: all()}
 }
 
 interface Opened {
