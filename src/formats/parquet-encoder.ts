@@ -59,34 +59,27 @@ export class ParquetEncoder implements FileEncoder {
   }
 }
 
+/** For a list, the type of its elements. */
+const storedTypes: Readonly<Record<EncodedColumn['type'], Partial<SchemaElement>>> = {
+  bool: {type: 'BOOLEAN'},
+  text: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
+  json: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
+  texts: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
+  vector: {type: 'FLOAT'},
+  integer: {type: 'INT32'},
+  long: {type: 'INT64'},
+  date: {type: 'INT64', logical_type: {type: 'TIMESTAMP', isAdjustedToUTC: true, unit: 'NANOS'}},
+  float: {type: 'FLOAT'},
+  double: {type: 'DOUBLE'},
+}
+
 function elementsOf({name, type}: EncodedColumn): SchemaElement[] {
-  const repetition_type = 'OPTIONAL'
-  const list = (element: Partial<SchemaElement>): SchemaElement[] => [
-    {name, repetition_type, converted_type: 'LIST', num_children: 1},
+  if (type !== 'texts' && type !== 'vector') return [{name, repetition_type: 'OPTIONAL', ...storedTypes[type]}]
+  return [
+    {name, repetition_type: 'OPTIONAL', converted_type: 'LIST', num_children: 1},
     {name: 'list', repetition_type: 'REPEATED', num_children: 1},
-    {name: 'element', repetition_type: 'REQUIRED', ...element},
+    {name: 'element', repetition_type: 'REQUIRED', ...storedTypes[type]},
   ]
-  switch (type) {
-    case 'bool':
-      return [{name, repetition_type, type: 'BOOLEAN'}]
-    case 'text':
-    case 'json':
-      return [{name, repetition_type, type: 'BYTE_ARRAY', converted_type: 'UTF8'}]
-    case 'texts':
-      return list({type: 'BYTE_ARRAY', converted_type: 'UTF8'})
-    case 'vector':
-      return list({type: 'FLOAT'})
-    case 'integer':
-      return [{name, repetition_type, type: 'INT32'}]
-    case 'long':
-      return [{name, repetition_type, type: 'INT64'}]
-    case 'date':
-      return [
-        {name, repetition_type, type: 'INT64', logical_type: {type: 'TIMESTAMP', isAdjustedToUTC: true, unit: 'NANOS'}},
-      ]
-    default:
-      return [{name, repetition_type, type: type === 'float' ? 'FLOAT' : 'DOUBLE'}]
-  }
 }
 
 function storedValue(value: unknown, type: EncodedColumn['type']): unknown {
