@@ -12,7 +12,9 @@
  *   `unknown`.
  * - Ranges are read in pages at the revision of the first page, so no reply grows with the cluster.
  */
+
 import {EtcdLeaseInvalidError} from 'etcd3'
+import {withoutUndefined} from '../entity/json.js'
 import {successor} from './embedded/key-range.js'
 import {EtcdCalls, type EtcdEnv, type EtcdStoreOptions, type Send} from './etcd-store-calls.js'
 import {EtcdMaintenance} from './etcd-store-maintenance.js'
@@ -52,7 +54,7 @@ export class EtcdStore implements MetaStore {
   }
 
   async get(key: string, options: GetOptions = {}): Promise<KeyValue | null> {
-    const request = {key: wireBytes(key), ...(options.revision === undefined ? {} : {revision: options.revision})}
+    const request = {key: wireBytes(key), revision: options.revision ?? 0}
     const {kvs} = await this.#calls.repeatable(options, (etcd, limits) => etcd.kv.range(request, limits))
     return kvs[0] === undefined ? null : keyValueOf(kvs[0])
   }
@@ -73,17 +75,9 @@ export class EtcdStore implements MetaStore {
     let {revision} = options
     let {key, range_end: end} = prefixRange(prefix)
     for (;;) {
-      const request = {
-        key,
-        range_end: end,
-        limit: pageKeysMax,
-        keys_only: keysOnly,
-        ...(revision === undefined ? {} : {revision}),
-      }
-      const bounds = {
-        ...(signal === undefined ? {} : {signal}),
-        ...(endsAtMs === null ? {} : {timeoutMs: endsAtMs - this.#env.clock.nowMs()}),
-      }
+      const request = {key, range_end: end, limit: pageKeysMax, keys_only: keysOnly, revision: revision ?? 0}
+      const leftMs = endsAtMs === null ? undefined : endsAtMs - this.#env.clock.nowMs()
+      const bounds = withoutUndefined({signal, timeoutMs: leftMs})
       const page = await this.#calls.repeatable(bounds, (etcd, limits) => etcd.kv.range(request, limits))
       revision ??= Number(page.header.revision)
       yield {kvs: page.kvs.map(keyValueOf), revision}
