@@ -2,7 +2,7 @@
  * The highest ids that the records of the metadata mention. A sequence can be behind them, for instance after a restore,
  * so whoever takes an id begins above them. Servers may hold still higher ones (`rpc/ids-on-servers.ts`).
  */
-import {isObject} from '../entity/json.js'
+import {isObject, type JsonObject} from '../entity/json.js'
 import {type Keys, type ParsedKey, type SequenceName, sequences} from './keys.js'
 import {decodeRecord} from './repository.js'
 import type {CallOptions, KeyValue, MetaStore} from './store.js'
@@ -89,12 +89,10 @@ export async function highestStoredIds(store: MetaStore, keys: Keys, options: Ca
   return highestIdsIn(keys, (await store.range(keys.all, options)).kvs)
 }
 
-type Fields = Readonly<Record<string, unknown>>
-
-function fieldsOf(value: unknown): Fields {
+function fieldsOf(value: unknown): JsonObject {
   return isObject(value) ? value : {}
 }
 
-function listOf(value: unknown): readonly Fields[] {
+function listOf(value: unknown): readonly JsonObject[] {
   return Array.isArray(value) ? value.map(fieldsOf) : []
 }

@@ -1,4 +1,6 @@
+import type {InferredFlags} from '@oclif/core/interfaces'
 import type {RoleSettings} from '../../admin/topics/entities/requests.js'
+import {withoutUndefined} from '../../entity/json.js'
 import {integer} from '../parameters/flags.js'
 import {list} from './global-flags.js'
 import {byteSize} from './value-flags.js'
@@ -13,13 +15,8 @@ export const roleFlags = {
   }),
 }
 
-type RoleFlags = {readonly confine?: string[] | undefined} & {
-  readonly [Name in 'reads' | 'writes' | 'storage']?: number | undefined
-}
-
 /** Has only what the flags name. */
-export function roleSettings({confine, reads, writes, storage}: RoleFlags): RoleSettings {
-  const all = Object.entries({reads_per_second: reads, writes_per_second: writes, storage_bytes: storage})
-  const limits = all.filter(([, max]) => max !== undefined)
-  return {...(confine && {confined_to: confine}), ...(limits.length > 0 && {limits: Object.fromEntries(limits)})}
+export function roleSettings({confine, reads, writes, storage}: InferredFlags<typeof roleFlags>): RoleSettings {
+  const limits = withoutUndefined({reads_per_second: reads, writes_per_second: writes, storage_bytes: storage})
+  return {...(confine && {confined_to: confine}), ...(Object.keys(limits).length > 0 && {limits})}
 }

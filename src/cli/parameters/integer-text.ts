@@ -1,4 +1,4 @@
-import {sentence, type Text} from '../../entity/sentence.js'
+import {sentence} from '../../entity/sentence.js'
 import {misuse} from '../../errors/coded-error.js'
 
 export interface Bounds {
@@ -9,17 +9,13 @@ export interface Bounds {
 /** Errors: USAGE, which names the parameter as `parameter`. */
 export function integerIn(text: string, parameter: string, bounds: Bounds): number {
   const {min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER} = bounds
-  if (!/^-?\d+$/.test(text)) refuse(sentence`${parameter}: expected an integer but received: ${text}`)
+  if (!/^-?\d+$/.test(text)) throw misuse(sentence`${parameter}: expected an integer but received: ${text}`)
   const value = Number(text)
   if (value < min) {
-    refuse(sentence`${parameter}: expected an integer greater than or equal to ${min} but received: ${text}`)
+    throw misuse(sentence`${parameter}: expected an integer greater than or equal to ${min} but received: ${text}`)
   }
   if (value > max) {
-    refuse(sentence`${parameter}: expected an integer less than or equal to ${max} but received: ${text}`)
+    throw misuse(sentence`${parameter}: expected an integer less than or equal to ${max} but received: ${text}`)
   }
   return value
-}
-
-function refuse(reason: Text): never {
-  throw misuse(reason)
 }
