@@ -12,7 +12,7 @@ import {tolerating} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import type {Message} from '../messages/message.js'
-import {changedRecordMessage, recordRead} from '../session/changes/changed-record.js'
+import {changedRecordMessage} from '../session/changes/changed-record.js'
 import type {JournalledChange} from '../session/changes/journal.js'
 import {each} from '../snapshot/asking.js'
 import type {Plan, Precondition, Step} from './plan.js'
@@ -77,8 +77,8 @@ async function breach(
   if ((is?.modRevision ?? 0) === modRevision) return null
   const was = modRevision === 0 ? null : await readOld(key, then)
   if (ignored !== null && was && is && textWithout(was, ignored) === textWithout(is, ignored)) return is.modRevision
-  const read = {key, modRevision: modRevision === 0 ? null : modRevision, value: was?.value ?? null}
-  return changedRecordMessage(read, is, journal)
+  const read = modRevision === 0 ? null : {modRevision, value: was?.value ?? null}
+  return changedRecordMessage(key, read, is, journal)
 }
 
 function textWithout({value}: KeyValue, ignored: ReadonlySet<string>): string {
@@ -93,7 +93,7 @@ async function note(key: string, {then, now, journal}: UnderOptions): Promise<Me
   if (before === undefined) return null
   const isCordon = key.startsWith(now.keys.cordonPrefix)
   const isSame = isCordon ? before?.modRevision === after?.modRevision : (before === null) === (after === null)
-  return isSame ? null : changedRecordMessage(recordRead(key, before), after, journal)
+  return isSame ? null : changedRecordMessage(key, before, after, journal)
 }
 
 /** Returns undefined if the old revision cannot be read any more. */

@@ -16,33 +16,24 @@ const say = texts({
   'change.gone': '{key} was deleted (last revision {was}){by}',
 })
 
-export interface RecordRead {
-  readonly key: string
-  /** Null if the key did not exist. */
-  readonly modRevision: number | null
-  /** Null also if the value is not known any more. */
-  readonly value: Uint8Array | null
-}
-
 /** Of the remaining fields, only the number is shown. */
 const fieldsMax = 3
 const valueMax = 60
 
+/** `before` and `now` are null where the key does not exist. The earlier value is null if it is not known any more. */
 export function changedRecordMessage(
-  {key, modRevision: was, value}: RecordRead,
+  key: string,
+  before: {readonly modRevision: number; readonly value: Uint8Array | null} | null,
   now: KeyValue | null,
   journal: readonly JournalledChange[],
 ): Message {
+  const was = before?.modRevision ?? null
   const by = authorOf(key, was ?? 0, now, journal)
   if (now === null) return say('change.gone', {key, was, by})
   const {modRevision} = now
-  if (was === null) return say('change.new', {key, now: modRevision, by})
-  const fields = value === null ? [] : fieldTexts(value, now)
+  if (before === null) return say('change.new', {key, now: modRevision, by})
+  const fields = before.value === null ? [] : fieldTexts(before.value, now)
   return say('change.record', {key, was, now: modRevision, by, fields})
-}
-
-export function recordRead(key: string, kv: KeyValue | null): RecordRead {
-  return {key, modRevision: kv?.modRevision ?? null, value: kv?.value ?? null}
 }
 
 function fieldTexts(before: Uint8Array, now: KeyValue): string[] {

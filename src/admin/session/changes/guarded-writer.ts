@@ -23,7 +23,7 @@ import type {KeyValue, LeaseId, MetaStore, Operation} from '../../../meta/store.
 import {takeNamedId} from '../../../ps/server/named-id.js'
 import {messageText} from '../../messages/message.js'
 import {asWritten} from '../records/metadata-reader.js'
-import {changedRecordMessage, recordRead} from './changed-record.js'
+import {changedRecordMessage} from './changed-record.js'
 import {type BegunEntry, type Journal, type JournalledChange, journalValue, undoPrefix} from './journal.js'
 
 export interface Change {
@@ -201,7 +201,7 @@ function conflictError(
   const changed = changes.flatMap(({key, before}, at) => {
     const is = now[at] ?? null
     if ((before?.modRevision ?? 0) === (is?.modRevision ?? 0)) return []
-    return [messageText(changedRecordMessage(recordRead(key, before), is, journal))]
+    return [messageText(changedRecordMessage(key, before, is, journal))]
   })
   return new CodedError('GUARD_FAILED', sentence`changed in the meantime: ${changed.join('; ')}`, {
     hint: isFirst

@@ -10,7 +10,7 @@ import {CodedError, refused} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {messageText} from '../../messages/message.js'
-import {changedRecordMessage, recordRead} from '../../session/changes/changed-record.js'
+import {changedRecordMessage} from '../../session/changes/changed-record.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Proposal, proposal} from '../../session/changes/proposal.js'
 import type {HttpCall} from '../../session/http-call.js'
@@ -139,7 +139,7 @@ function hasFields(stored: unknown, wanted: unknown): boolean {
 async function withStepsDone(session: Session, thrown: unknown, before: KeyValue): Promise<unknown> {
   const [now = null] = await recordsAt(session, [before.key]).catch(() => [before])
   if (!(thrown instanceof CodedError) || now?.modRevision === before.modRevision) return thrown
-  const change = messageText(changedRecordMessage(recordRead(before.key, before), now, []))
+  const change = messageText(changedRecordMessage(before.key, before, now, []))
   return new CodedError(thrown.errorName, `${thrown.detail}; ${change}`, {outcome: 'unknown', cause: thrown})
 }
 
