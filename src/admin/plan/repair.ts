@@ -130,10 +130,8 @@ const recipes: Readonly<Partial<Record<string, Recipe>>> = {
   VC120: rebuildOutvoted,
 }
 
-function observedOf({snapshot}: PlanDraft, {subject}: Finding): ObservedPartition {
-  const observed = snapshot.partitions.get(partitionId(Number(subject.name)))
-  if (observed === undefined) throw new CodedError('PARTITION_NOT_EXIST', subjectText(subject))
-  return observed
+function observedOf(draft: PlanDraft, {subject}: Finding): ObservedPartition {
+  return draft.observed(partitionId(Number(subject.name))).observed
 }
 
 function rewrite<T extends object>(draft: PlanDraft, record: StoredRecord<T>, change: (now: T) => Partial<T>): void {
