@@ -1,7 +1,6 @@
 /** Sorts the records of a cluster into `Metadata`. */
 
 import type {RollingRestart} from '../../../entity/routine.js'
-import {misuse} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {lastIdIn} from '../../../meta/sequence.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -124,10 +123,4 @@ export function valueFault(keys: Keys, kv: KeyValue): string | null {
 /** The value in the form in which it would be read after it was written. */
 export function asWritten(key: string, value: Uint8Array): KeyValue {
   return {key, value, createRevision: 0, modRevision: 0, version: 0, lease: null}
-}
-
-/** Errors: USAGE if the key does not belong to the cluster. */
-export function requireOwnKey(keys: Keys, key: string): void {
-  if (key.startsWith(keys.all) && key.length > keys.all.length) return
-  throw misuse(`${key} is not a key of cluster ${keys.cluster}`, `its keys start with ${keys.all}`)
 }

@@ -4,7 +4,7 @@ import {nearestName} from '../../../config/nearest.js'
 import {isObject} from '../../../entity/json.js'
 import type {ParsedKey} from '../../../meta/keys.js'
 import type {Fields} from '../../session/records/record-fields.js'
-import {fieldsOfKind, isOwnKind} from '../../session/records/record-kinds.js'
+import {fieldsOfKind} from '../../session/records/record-kinds.js'
 
 /**
  * `v3.5`: the fields that Vearch itself writes. `vearchctl`: those and the fields that this program's masters and
@@ -13,13 +13,6 @@ import {fieldsOfKind, isOwnKind} from '../../session/records/record-kinds.js'
 export const schemas = ['vearchctl', 'v3.5'] as const
 export type Schema = (typeof schemas)[number]
 
-type Kind = ParsedKey['kind']
-
-/** Whether a real Vearch neither writes nor reads such keys. */
-export function isForeign(kind: Kind, schema: Schema): boolean {
-  return schema !== 'vearchctl' && isOwnKind(kind)
-}
-
 export interface UnknownField {
   /** For example `partitions[2].replcas`. */
   readonly path: string
@@ -27,7 +20,7 @@ export interface UnknownField {
   readonly nearest: string | null
 }
 
-export function unknownFields(kind: Kind, value: unknown, schema: Schema): UnknownField[] {
+export function unknownFields(kind: ParsedKey['kind'], value: unknown, schema: Schema): UnknownField[] {
   const among = (withOwn: boolean) => {
     const fields = fieldsOfKind(kind, {withOwn})
     return fields === null ? [] : search(value, fields, '')

@@ -9,7 +9,7 @@
 import {Buffer} from 'node:buffer'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {notFound, refused} from '../../../errors/coded-error.js'
+import {misuse, notFound, refused} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import {keyValuesUnder, type MetaReading} from '../../../meta/reading.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -19,7 +19,7 @@ import {type Objection, type Proposal, type ProposedStep, proposal} from '../../
 import type {Listing} from '../../session/listing.js'
 import {objectOrNull, objectsAmong} from '../../session/loose-json.js'
 import type {Capability} from '../../session/product/capabilities.js'
-import {asWritten, requireOwnKey, valueFault} from '../../session/records/metadata-reader.js'
+import {asWritten, valueFault} from '../../session/records/metadata-reader.js'
 import {recordsUnder} from '../../session/records/records.js'
 import {recordsAlone} from '../../snapshot/cluster-snapshot.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
@@ -50,8 +50,8 @@ export const keysMax = 128
 /** The whole key for a change. Errors: USAGE for a key of another cluster. */
 export function ownKey(keys: Keys, asked: string): string {
   const key = wholeKey(keys, asked)
-  requireOwnKey(keys, key)
-  return key
+  if (key.startsWith(keys.all) && key.length > keys.all.length) return key
+  throw misuse(`${key} is not a key of cluster ${keys.cluster}`, `its keys start with ${keys.all}`)
 }
 
 export interface RecordPut extends Pick<KeyValue, 'key' | 'value' | 'lease'> {

@@ -14,8 +14,9 @@ import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
 import type {Metadata} from '../../session/records/metadata.js'
 import {metadataOf} from '../../session/records/metadata-reader.js'
+import {isOwnKind} from '../../session/records/record-kinds.js'
 import {recordsAlone} from '../../snapshot/cluster-snapshot.js'
-import {isForeign, type Schema, unknownFields} from './known-fields.js'
+import {type Schema, unknownFields} from './known-fields.js'
 
 export interface RecordFault {
   /** The code of the doctor's check; null for other faults. */
@@ -57,7 +58,7 @@ export function recordFindings(metadata: Metadata): readonly Finding[] {
 
 function unknownFieldsIn(keys: Keys, {key, value}: KeyValue, schema: Schema): RecordFault[] {
   const {kind} = keys.parse(key)
-  if (isForeign(kind, schema)) return [noteOn(key, 'this Vearch release does not have this key')]
+  if (schema !== 'vearchctl' && isOwnKind(kind)) return [noteOn(key, 'this Vearch release does not have this key')]
   // Invalid JSON is reported by the doctor's checks.
   return unknownFields(kind, jsonOrNull(value), schema).map(({path, nearest}) =>
     noteOn(key, `unknown field ${path}${nearest === null ? '' : `; did you mean ${nearest}?`}`),
