@@ -24,7 +24,7 @@ export class MetadataReader {
   readonly metadata: Metadata
   readonly #draft: Draft
 
-  constructor(at: MetadataOrigin, draft: Partial<Draft> = {}) {
+  constructor(start: MetadataOrigin & Partial<Draft>) {
     this.#draft = {
       bytes: 0,
       sequences: new Map(),
@@ -48,8 +48,7 @@ export class MetadataReader {
       others: [],
       strays: [],
       broken: new Map(),
-      ...draft,
-      ...at,
+      ...start,
     }
     this.metadata = this.#draft
   }
@@ -60,8 +59,7 @@ export class MetadataReader {
       if (value instanceof Map) return [name, new Map(value)]
       return [name, Array.isArray(value) ? [...value] : value]
     })
-    const {keys, place, revision} = metadata
-    return new MetadataReader({keys, place, revision}, Object.fromEntries(copied))
+    return new MetadataReader(Object.fromEntries(copied))
   }
 
   set revision(revision: number) {
