@@ -11,7 +11,7 @@ import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
-import {type OpenSpace, openSpace} from '../documents/open-space.js'
+import {openSpace} from '../documents/open-space.js'
 import {patiently} from '../documents/patiently.js'
 import {routerUrls} from '../documents/router-calls.js'
 import {type SentDocument, UpsertCalls} from '../documents/upsert-calls.js'
@@ -63,18 +63,24 @@ const saveEveryMs = 1_000
 
 export class SpaceMigration {
   readonly #name: string
+  readonly #parts: Pick<RoundParts, Side | 'space' | 'patiently'>
   #copied = newRound()
   /** The states before `copy`, if its round is a whole comparison too. */
   #comparedSince: States | null = null
 
   private constructor(
     private readonly sessions: {readonly source: Session; readonly target: Session},
-    private readonly spaces: {readonly source: OpenSpace; readonly target: OpenSpace},
+    spaces: Pick<RoundParts, Side>,
     private readonly migrated: MigratedSpace,
     private readonly state: MigrationState,
     private readonly options: TransferOptions,
   ) {
     this.#name = `${migrated.db}/${migrated.space}`
+    this.#parts = {
+      ...spaces,
+      space: migrated.record,
+      patiently: (ask) => patiently(sessions.target, options.onWait, ask),
+    }
   }
 
   static async open(
@@ -159,14 +165,6 @@ export class SpaceMigration {
     ].filter((fault) => fault !== false)
   }
 
-  get #parts() {
-    return {
-      ...this.spaces,
-      space: this.migrated.record,
-      patiently: <T>(request: () => Promise<T>) => this.#patiently(request),
-    }
-  }
-
   #round(
     stage: MigrationProgress['stage'],
     progress: RoundProgress,
@@ -194,7 +192,7 @@ export class SpaceMigration {
   }
 
   async #states(): Promise<States> {
-    const of = (side: Side) => this.#patiently(() => this.#stateOf(side))
+    const of = (side: Side) => this.#parts.patiently(() => this.#stateOf(side))
     const [source, target] = await Promise.all([of('source'), of('target')])
     return {source, target}
   }
@@ -202,7 +200,7 @@ export class SpaceMigration {
   /** Errors: SERVICE_UNAVAILABLE unless every partition has a leader that answers. */
   async #stateOf(side: Side): Promise<SideState> {
     const {db, space, record} = this.migrated
-    const {data} = await this.spaces[side].calls.get(`${spacePath(db, space)}?detail=true`)
+    const {data} = await this.#parts[side].calls.get(`${spacePath(db, space)}?detail=true`)
     const {partitions, partition_num} = isObject(data) ? data : {}
     const reports = objectsAmong(partitions)
     const logs = reports.flatMap(({pid, doc_num, raft_status: status, error}) =>
@@ -226,9 +224,5 @@ export class SpaceMigration {
     const {db, space} = this.migrated
     const routers = await routerUrls(target)
     return UpsertCalls.open(target, {db, space, routers, window: new UpsertWindow(), onWait: this.options.onWait})
-  }
-
-  #patiently<T>(request: () => Promise<T>): Promise<T> {
-    return patiently(this.sessions.target, this.options.onWait, request)
   }
 }
