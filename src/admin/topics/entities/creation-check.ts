@@ -3,6 +3,7 @@
  * refuse or wait, by the rules of Vearch, which the masters of this program share. Only `checkSpace` does I/O.
  */
 
+import type {Db} from '../../../entity/db.js'
 import type {NodeId} from '../../../entity/ids.js'
 import type {Server} from '../../../entity/server.js'
 import {isBeingCreated} from '../../../entity/space.js'
@@ -99,16 +100,18 @@ export function checkCreation(snapshot: ClusterSnapshot, name: SpaceName, reques
     : null
   const fault = spaceFault(request, {limitedReplicaNum: isLimited ?? false})
   const plan = fault === null ? planSpace(request) : null
+  const db = [...snapshot.metadata.dbs.values()].find(({value}) => value.name === name.db)?.value
+  const noDb: Judged = {verdict: 'refused', detail: say('creation.noDb', {db: name.db})}
   const rows: CreationRow[] = [
     {check: 'schema', subject: request.name, ...schema(fault, plan, isLimited)},
-    {check: 'db', subject: name.db, ...existingDb(snapshot, name)},
-    {check: 'name', subject: `${name.db}/${name.space}`, ...freeName(snapshot, name)},
+    {check: 'db', subject: name.db, ...(db === undefined ? noDb : ok)},
+    {check: 'name', subject: `${name.db}/${name.space}`, ...freeName(snapshot, db, name.space)},
     ...locks(snapshot, name),
     {check: 'masters', subject: 'masters', ...masters(snapshot)},
     {check: 'store', subject: 'etcd', ...store(snapshot)},
     ...sequences(snapshot),
   ]
-  return plan === null ? rows : [...rows, ...servers(snapshot, name, plan)]
+  return plan === null ? rows : [...rows, ...servers(snapshot, db?.ps ?? [], plan)]
 }
 
 export function isCreatable(rows: readonly CreationRow[]): boolean {
@@ -122,19 +125,8 @@ function schema(fault: string | null, plan: SpacePlan | null, isLimited: boolean
   return {verdict: 'doubtful', detail: say('creation.limitUnknown', {replicas})}
 }
 
-function dbIn({metadata}: ClusterSnapshot, {db}: SpaceName) {
-  return [...metadata.dbs.values()].find(({value}) => value.name === db)?.value
-}
-
-function existingDb(snapshot: ClusterSnapshot, name: SpaceName): Judged {
-  return dbIn(snapshot, name) === undefined ? {verdict: 'refused', detail: say('creation.noDb', {db: name.db})} : ok
-}
-
-function freeName(snapshot: ClusterSnapshot, name: SpaceName): Judged {
-  const db = dbIn(snapshot, name)?.id
-  const same = [...snapshot.metadata.spaces.values()].find(
-    ({value}) => value.db_id === db && value.name === name.space,
-  )?.value
+function freeName({metadata}: ClusterSnapshot, db: Db | undefined, name: string): Judged {
+  const same = [...metadata.spaces.values()].find(({value}) => value.db_id === db?.id && value.name === name)?.value
   if (same === undefined) return ok
   const {id} = same
   if (isBeingCreated(same)) return {verdict: 'waits', detail: say('creation.beingMade', {id})}
@@ -175,10 +167,9 @@ function sequences(snapshot: ClusterSnapshot): CreationRow[] {
   })
 }
 
-function servers(snapshot: ClusterSnapshot, name: SpaceName, plan: SpacePlan): CreationRow[] {
+function servers(snapshot: ClusterSnapshot, dbServers: readonly string[], plan: SpacePlan): CreationRow[] {
   const {metadata, settings} = snapshot
   const load = replicasByNode(snapshot)
-  const dbServers = dbIn(snapshot, name)?.ps ?? []
   const wanted = {resourceName: plan.resource_name, dbServers, cordoned: new Set(metadata.cordons.keys())}
   const ids = idsInUse(snapshot).find(({sequence}) => sequence === 'partition')
   const all = [...metadata.servers].map(([id, {value}]): Server => ({...value, name: id}))
