@@ -4,11 +4,11 @@
  */
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {type ClusterSnapshot, dbNameOf, originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
-import {matchesPartitionFilter, type PartitionFilter} from './partition-row.js'
+import {matchesPartitionFilter, namesOf, type PartitionFilter} from './partition-row.js'
 import {type ReplicaLine, replicaLines} from './replica-line.js'
 
 export async function listSources(session: Session, filter: PartitionFilter): Promise<Listing<ReplicaLine>> {
@@ -20,14 +20,11 @@ export async function listSources(session: Session, filter: PartitionFilter): Pr
 /** A node counts as a replica if any source lists it. */
 export function chosenPartitions(snapshot: ClusterSnapshot, filter: PartitionFilter): ObservedPartition[] {
   return [...snapshot.partitions.values()].filter((observed) => {
-    const {listing, record, replicas} = observed
-    const dbId = listing?.space.value.db_id ?? record?.value.db_id
     const known = {
-      db: dbId === undefined ? null : dbNameOf(snapshot.metadata, dbId),
-      space: listing?.space.value.name ?? null,
       leader: leaderOf(observed),
-      replicas: [...replicas.keys()],
+      replicas: [...observed.replicas.keys()],
       state: partitionHealth(observed, snapshot).state,
+      ...namesOf(observed, snapshot),
     }
     return matchesPartitionFilter(known, filter)
   })

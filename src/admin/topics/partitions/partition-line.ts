@@ -5,11 +5,11 @@ import type {PartitionInfo} from '../../../entity/report.js'
 import type {Message} from '../../messages/message.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {type ClusterSnapshot, dbNameOf, originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../../snapshot/observed-partition.js'
 import {lags, partitionHealth, presentLeader} from '../../snapshot/states/partition-health.js'
-import {matchesPartitionFilter, type PartitionFilter, type PartitionRow} from './partition-row.js'
+import {matchesPartitionFilter, namesOf, type PartitionFilter, type PartitionRow} from './partition-row.js'
 
 export interface PartitionLine
   extends Pick<PartitionRow, 'id' | 'db' | 'space' | 'slots' | 'leader' | 'replicas' | 'state'> {
@@ -50,12 +50,10 @@ function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): 
   const {state, reason, writable} = partitionHealth(observed, snapshot)
   const leader = presentLeader(observed, snapshot)
   const ofLeader = (leader === null ? null : observed.replicas.get(leader)?.info) ?? null
-  const dbOf = listing?.space.value.db_id ?? record?.value.db_id
   const behind = lags(observed).map(({lag}) => lag)
   return {
     id: observed.id,
-    db: dbOf === undefined ? null : dbNameOf(snapshot.metadata, dbOf),
-    space: listing?.space.value.name ?? null,
+    ...namesOf(observed, snapshot),
     slots: listing === null ? null : slotsIn(listing.space.value, listing.position),
     leader,
     replicas: intendedReplicas(observed),

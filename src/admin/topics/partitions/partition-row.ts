@@ -47,6 +47,12 @@ export function partitionRow(observed: ObservedPartition, snapshot: ClusterSnaps
   }
 }
 
+/** Without a space that lists the partition, its own record tells the db. */
+export function namesOf({listing, record}: ObservedPartition, {metadata}: ClusterSnapshot) {
+  const dbId = listing?.space.value.db_id ?? record?.value.db_id
+  return {db: dbId === undefined ? null : dbNameOf(metadata, dbId), space: listing?.space.value.name ?? null}
+}
+
 /** Converts Vearch's nanoseconds; null if the value is not a valid time. */
 function isoTime(nanoseconds: bigint | number | undefined): string | null {
   if (nanoseconds === undefined) return null
