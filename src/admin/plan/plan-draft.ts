@@ -1,7 +1,7 @@
 /** Builds a plan. Every step is checked against the state that the earlier steps would produce. */
 
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {parseJson} from '../../entity/json.js'
+import {parseJson, withoutUndefined} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
 import {isError, refused} from '../../errors/coded-error.js'
@@ -69,8 +69,7 @@ export class PlanDraft {
   move(partition: PartitionId, from: NodeId, to: NodeId, bytesPerSecond?: number): void {
     if (bytesPerSecond !== undefined) requireCapability(this.#product, 'limitMove')
     this.#guard(partition, {add: to, remove: from})
-    const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
-    this.#add({do: 'moveReplica', partition, from, to, ...rate, ...this.#forced()})
+    this.#add({do: 'moveReplica', partition, from, to, ...withoutUndefined({bytesPerSecond}), ...this.#forced()})
     this.candidates.moved(this.observed(partition).observed, from, to)
   }
 

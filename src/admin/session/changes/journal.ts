@@ -5,7 +5,7 @@
  * The file is `$XDG_STATE_HOME/vearchctl/journal-<cluster>.jsonl`. Only its owner can read it, because values may
  * contain passwords.
  */
-import {Buffer} from 'node:buffer'
+import {Buffer, isUtf8} from 'node:buffer'
 import {join} from 'node:path'
 import {baseDirectory} from '../../../config/base-directory.js'
 import {stringifyJson} from '../../../entity/json.js'
@@ -97,8 +97,7 @@ export function journalPath(directory: string, cluster: string): string {
 export function journalValue(value: string | Uint8Array, modRevision?: number): JournalValue {
   const revision = modRevision === undefined ? {} : {modRevision}
   const bytes = Buffer.from(value)
-  const text = bytes.toString('utf8')
-  return Buffer.from(text).equals(bytes) ? {...revision, text} : {...revision, base64: bytes.toString('base64')}
+  return isUtf8(bytes) ? {...revision, text: bytes.toString('utf8')} : {...revision, base64: bytes.toString('base64')}
 }
 
 export function journalledBytes(value: JournalValue): Uint8Array {

@@ -38,17 +38,15 @@ export function dropIndex(space: SpaceRow, name: string): MasterRequest {
   return {action: 'space index drop', step, ...removal(space, 'indexes', name), before}
 }
 
-const ofFields = {needs: ['changeFields']} as const
-
 export function addField(space: Pick<SpaceRow, 'db' | 'name'>, field: Pick<FieldSpec, 'name'>): MasterRequest {
   const step = `add the field ${field.name} to ${space.db}/${space.name}`
-  return {action: 'space fields add', step, ...addition(space, 'fields', field), ...ofFields}
+  return {action: 'space fields add', step, ...addition(space, 'fields', field), needs: ['changeFields']}
 }
 
 export function dropField(space: SpaceRow, name: string): MasterRequest {
   const step = `drop the field ${name} of ${space.db}/${space.name}, with its values and indexes`
   const before = space.record.fields.find((field) => field.name === name)
-  return {action: 'space fields drop', step, ...removal(space, 'fields', name), before, ...ofFields}
+  return {action: 'space fields drop', step, ...removal(space, 'fields', name), before, needs: ['changeFields']}
 }
 
 export function widenField(
@@ -60,5 +58,5 @@ export function widenField(
   const isDestructive = before === 'long'
   const step = `widen the field ${name} of ${space.db}/${space.name} to ${type}${isDestructive ? ', which rounds numbers beyond 2^53' : ''}`
   const change = {method: 'PUT', path: pathOf(space, 'fields', name), body: {type}, before, after: type} as const
-  return {action: 'space fields widen', step, ...change, isDestructive, ...ofFields}
+  return {action: 'space fields widen', step, ...change, isDestructive, needs: ['changeFields']}
 }

@@ -1,7 +1,8 @@
 /** The body that creates a space like one that exists, from its record or from what a command or a master has printed of it. Pure. */
 import type {FieldSpec, IndexSpec} from '../../../entity/field.js'
 import {inlineIndexes} from '../../../entity/index-rules.js'
-import {isObject} from '../../../entity/json.js'
+import {isObject, type JsonObject} from '../../../entity/json.js'
+import {tally} from '../../../entity/maps.js'
 import type {PartitionRule, Space} from '../../../entity/space.js'
 import type {SpaceRequest} from '../../../entity/space-request.js'
 import {objectsAmong} from '../../session/loose-json.js'
@@ -13,8 +14,6 @@ export interface SpaceDefinition extends Omit<SpaceRequest, 'name'> {
   readonly partition_rule?: PartitionRule
 }
 
-type Json = Readonly<Record<string, unknown>>
-
 const settings = [
   ...['desc', 'resource_name', 'partition_num', 'replica_num'],
   ...['refresh_interval', 'enable_id_cache', 'enable_realtime'],
@@ -25,7 +24,7 @@ export function spaceDefinition(space: Pick<Space, 'fields'> & Partial<Space>): 
   const indexes = separateIndexes(space)
   const {divisions: _, partitions: __, ...ownRule} = rule ?? {type: '', ranges: []}
   return {
-    ...Object.fromEntries(settings.flatMap((key) => (key in space ? [[key, (space as Json)[key]]] : []))),
+    ...Object.fromEntries(settings.flatMap((key) => (key in space ? [[key, (space as JsonObject)[key]]] : []))),
     fields,
     ...(indexes.length === 0 ? {} : {indexes}),
     ...(rule == null ? {} : {partition_rule: ownRule}),
@@ -56,15 +55,14 @@ export function printedDefinition(printed: unknown): SpaceDefinition | null {
   return 'space_properties' in first ? definitionIn(first) : null
 }
 
-function definitionIn(space: Json): SpaceDefinition | null {
+function definitionIn(space: JsonObject): SpaceDefinition | null {
   const isList = (value: unknown) => Array.isArray(value) && value.every(isObject)
   return isList(space.fields) && isList(space.indexes ?? []) ? spaceDefinition(space as unknown as Space) : null
 }
 
 /** In the description of a space with date ranges, our masters count the partitions of all ranges. */
-function perRange({partitions, partition_rule: rule}: Json): Json {
+function perRange({partitions, partition_rule: rule}: JsonObject): JsonObject {
   if (!isObject(rule)) return {}
-  const names = objectsAmong(partitions).map(({name}) => name)
-  const counts = [...new Set(names)].map((name) => names.filter((other) => other === name).length)
-  return counts.length === 0 ? {} : {partition_num: Math.max(...counts)}
+  const counts = tally(objectsAmong(partitions).map(({name}) => name))
+  return counts.size === 0 ? {} : {partition_num: Math.max(...counts.values())}
 }

@@ -3,7 +3,7 @@
  * they are the same in every language.
  */
 
-import {asText, isObject} from '../../../entity/json.js'
+import {asText, isObject, type JsonObject} from '../../../entity/json.js'
 import {shortened} from '../../../entity/sentence.js'
 import type {Keys} from '../../../meta/keys.js'
 import {fieldsIn} from '../../../meta/repository.js'
@@ -43,11 +43,9 @@ function meaning(keys: Keys, change: KeyChange): readonly Happening[] {
   }
 }
 
-type Fields = Readonly<Record<string, unknown>>
-
 const leaderFields = ['leader_name', 'term', 'update_time', 'status']
 
-function partitionChange(was: Fields | null, is: Fields | null): readonly Happening[] {
+function partitionChange(was: JsonObject | null, is: JsonObject | null): readonly Happening[] {
   if (was === null || is === null) return recorded(was, is, [])
   const happened: Happening[] = []
   if (plain(was.leader_name) !== plain(is.leader_name)) {
@@ -61,7 +59,7 @@ function partitionChange(was: Fields | null, is: Fields | null): readonly Happen
 }
 
 /** Describes the current step of a replica change and what it waits for. */
-function replicaStep(was: Fields | null, is: Fields | null): readonly Happening[] {
+function replicaStep(was: JsonObject | null, is: JsonObject | null): readonly Happening[] {
   if (is === null) return recorded(was, is, [])
   const parts = [
     is.add === undefined ? '' : `add ${plain(is.add)}`,
@@ -104,7 +102,7 @@ function without(changes: readonly FieldChange[], fields: readonly string[]): re
 
 const addressFields = ['ip', 'rpc_port', 'version']
 
-function serverAt({ip, rpc_port: port}: Fields): string {
+function serverAt({ip, rpc_port: port}: JsonObject): string {
   return `${plain(ip)}:${plain(port)}`
 }
 
@@ -156,7 +154,7 @@ function subjectOf(keys: Keys, {key, before, after}: KeyChange): string {
   }
 }
 
-function recordIn(value: Uint8Array | null): Fields | null {
+function recordIn(value: Uint8Array | null): JsonObject | null {
   return value === null ? null : fieldsIn(value)
 }
 

@@ -88,8 +88,6 @@ function compact(key: string, text: string): string {
   try {
     return encodeRecord(decodeRecord(Buffer.from(text)))
   } catch (thrown) {
-    throw new CodedError('USAGE', `the edited text for ${key} is not valid JSON: ${(thrown as Error).message}`, {
-      cause: thrown,
-    })
+    throw misuse(`the edited text for ${key} is not valid JSON: ${(thrown as Error).message}`, undefined, thrown)
   }
 }

@@ -20,7 +20,7 @@ import {awaitsRestart} from '../../diagnosis/remedies/replica-commands.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import {withPlacement} from '../../plan/placements.js'
 import {isBeingFilled} from '../../plan/plan-draft.js'
-import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
@@ -256,7 +256,7 @@ async function beginOn(
 }
 
 /** A change of the replicas that has lost its majority can never end by itself, and means nothing to the new group. */
-function cancellationOf(before: KeyValue | null): {key: string; before: KeyValue; after: string}[] {
+function cancellationOf(before: KeyValue | null): Change[] {
   if (before === null) return []
   const change = decodeRecord<ReplicaChange>(before.value)
   const cancelled: ReplicaChange = {...change, state: 'cancelled', step: 'end', waits_for: '', ended: change.since}
