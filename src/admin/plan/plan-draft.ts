@@ -88,6 +88,13 @@ export class PlanDraft {
     this.#add({do: 'removeReplica', partition, node})
   }
 
+  /** Removes the replica and adds it again. The second step is checked first, so that a refusal leaves no removal in the plan. */
+  rebuild(partition: PartitionId, node: NodeId): void {
+    this.#guard(partition, {add: node}, node)
+    this.remove(partition, node)
+    this.add(partition, node)
+  }
+
   transfer(partition: PartitionId, to: NodeId): void {
     requireCapability(this.#product, 'transferLeader')
     const {placement} = this.#changeable(partition)
@@ -187,10 +194,12 @@ export class PlanDraft {
     )
   }
 
-  #guard(partition: PartitionId, change: ReplicaSetChange): void {
+  /** `without`: a replica that counts as removed already. */
+  #guard(partition: PartitionId, change: ReplicaSetChange, without?: NodeId): void {
     const {observed, placement} = this.#changeable(partition)
     const {snapshot, candidates} = this
-    guardReplicaSet(observed, placement, change, {snapshot, candidates, force: this.#force})
+    const replicas = placement.replicas.filter((node) => node !== without)
+    guardReplicaSet(observed, {...placement, replicas}, change, {snapshot, candidates, force: this.#force})
   }
 
   #forced(): {force?: boolean} {

@@ -188,9 +188,7 @@ function rebuildReplica(draft: PlanDraft, finding: Finding): void {
     throw refused(reason, `vearchctl why partition ${observed.id}`)
   }
   for (const node of damaged) {
-    if (!draft.observed(observed.id).placement.replicas.includes(node)) continue
-    draft.remove(observed.id, node)
-    draft.add(observed.id, node)
+    if (draft.observed(observed.id).placement.replicas.includes(node)) draft.rebuild(observed.id, node)
   }
 }
 
@@ -203,10 +201,7 @@ function rebuildOutvoted(draft: PlanDraft, finding: Finding): void {
       sentence`partition ${id}: no majority of its replicas agrees`,
       `vearchctl partitions verify ${id} --deep`,
     )
-  for (const node of outvoted) {
-    draft.remove(id, node)
-    draft.add(id, node)
-  }
+  for (const node of outvoted) draft.rebuild(id, node)
 }
 
 /** Writes raft's membership, which is authoritative, to both records. */

@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest'
 import {catalogue, checkOf, findingsOf} from '../../../src/admin/diagnosis/diagnose.js'
 import {unmet} from '../../../src/admin/plan/progress.js'
-import {isRepairable, planRepair} from '../../../src/admin/plan/repair.js'
+import {isRepairable, planRepair, planRepairs} from '../../../src/admin/plan/repair.js'
 import {simulatePlan} from '../../../src/admin/plan/simulation.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../../src/entity/ids.js'
 import type {Space} from '../../../src/entity/space.js'
@@ -234,6 +234,15 @@ test('a damaged replica is removed and added again on the same node, after its l
   )
   expect(plan.steps.map((step) => step.do)).toEqual(['transferLeader', 'removeReplica', 'addReplica'])
   expect(plan.steps.slice(1)).toMatchObject([{node: 1}, {node: 1}])
+})
+
+test.each([1, 3])('a replica that cannot be added again is not removed (node %i)', (node) => {
+  const snapshot = fixture((cluster) => {
+    damage(cluster, node)
+    cluster.records.set(keys.cordon(nodeId(node)), {reason: 'its disk', sinceMs: 1})
+  })
+  const {steps, blocked} = planRepairs(snapshot, findingsOf(checkOf('VC137'), snapshot), {action: 'repair'})
+  expect([steps, blocked.length]).toEqual([[], 1])
 })
 
 test('two damaged replicas of one partition are rebuilt once each', () => {
