@@ -10,6 +10,7 @@ import {setMaxListeners} from 'node:events'
 import type {Alias} from '../entity/alias.js'
 import type {Db} from '../entity/db.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../entity/ids.js'
+import {isObject} from '../entity/json.js'
 import type {Partition} from '../entity/partition.js'
 import type {ReplicaChange} from '../entity/replica-change.js'
 import type {Role} from '../entity/role.js'
@@ -162,11 +163,12 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
   #put(key: string, value: Uint8Array): ViewChange {
     const parsed = this.keys.parse(key)
     let decoded: unknown
+    const read = () => (decoded ??= decodeRecord(value))
     const record = <T>() => {
-      decoded ??= decodeRecord(value)
+      if (!isObject(read())) throw new TypeError('it is not a JSON object')
       return decoded as T
     }
-    noteRecord(this.highestIds, parsed, record)
+    noteRecord(this.highestIds, parsed, read)
     try {
       this.#store(key, parsed, record)
     } catch (thrown) {

@@ -112,10 +112,10 @@ test('spaces with the same name in two dbs are kept apart', async () => {
   expect(view.spaceByName(dbId(2), 'name')?.id).toBe(6)
 })
 
-test('a record that is not JSON is reported, and does not affect others', async () => {
+test.each(['{"id":', 'null', '7'])('the record %s is reported, and does not affect others', async (value) => {
   await view.start()
   await write(
-    {type: 'put', key: keys.partition(partitionId(7)), value: '{"id":'},
+    {type: 'put', key: keys.partition(partitionId(7)), value},
     putRecord(keys.partition(partitionId(8)), {id: 8}),
   )
   expect([...view.partitions.keys()]).toEqual([8])

@@ -7,7 +7,7 @@
  * for a transfer of the leadership.
  */
 import type {NodeId} from '../../entity/ids.js'
-import {isObject, parseJson, stringifyJson} from '../../entity/json.js'
+import {isObject, jsonOrNull, stringifyJson} from '../../entity/json.js'
 import {tolerating} from '../../errors/coded-error.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
@@ -82,7 +82,7 @@ async function breach(
 }
 
 function textWithout({value}: KeyValue, ignored: ReadonlySet<string>): string {
-  const record = parseJson(new TextDecoder().decode(value))
+  const record = jsonOrNull(value)
   if (!isObject(record)) return stringifyJson(record)
   return stringifyJson(Object.fromEntries(Object.entries(record).filter(([field]) => !ignored.has(field))))
 }

@@ -12,7 +12,7 @@ import {withoutScheme} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {CodedError} from '../../errors/coded-error.js'
-import {type KeyRange, keysWithPrefix, singleKey} from '../embedded/key-range.js'
+import {type KeyRange, keysWithPrefix, singleKey, successor} from '../embedded/key-range.js'
 import {asksForLogin, etcdRefusal, isDenial, isStaleToken, refusesLogin, withEitherPassword} from '../etcd-refusal.js'
 import type {EtcdStoreOptions} from '../etcd-store-calls.js'
 import {etcdTlsOptions, speaksNoTls} from '../etcd-tls.js'
@@ -146,13 +146,13 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
       [8, options.keysOnly === true],
     ] as const
     const {reply} = await this.#ask('KV/Range', encodeMessage(fields), options)
-    const kvs = reply.repeated(2).map(keyValueIn)
-    const last = kvs.at(-1)
+    const last = reply.repeated(2).at(-1)
     return {
-      kvs,
+      kvs: reply.repeated(2).map(keyValueIn),
       more: reply.number(3) === 1 && last !== undefined,
       revision: revisionIn(reply),
-      next: Buffer.from(`${last?.key ?? ''}\0`),
+      // From the bytes, because a key need not be UTF-8.
+      next: successor(last === undefined ? key : new ProtobufMessage(last).bytes(1)),
     }
   }
 

@@ -1,6 +1,6 @@
 /** The differences between any two JSON values, field by field. */
 import {describe, expect, test} from 'vitest'
-import {fieldChanges} from '../../../src/admin/session/changes/field-change.js'
+import {fieldChanges, recordChanges} from '../../../src/admin/session/changes/field-change.js'
 import {stringifyJson} from '../../../src/entity/json.js'
 import {anyEdits, anyJson, anyObject, edited} from '../../harness/json-values.js'
 import {property} from '../../harness/property.js'
@@ -36,4 +36,11 @@ describe('the difference of two values', () => {
       expect(edits.some((edit) => field.startsWith(edit.field))).toBe(true)
     }
   })
+})
+
+test('a record that is no longer JSON does not show its password', () => {
+  const whole = Buffer.from('{"name":"a","password":"secret"}')
+  expect(recordChanges(whole, whole.subarray(0, -1))).toEqual([
+    {field: '', before: {name: 'a', password: '(hidden)'}, after: '(hidden: 31 bytes, not JSON)'},
+  ])
 })

@@ -43,13 +43,13 @@ export function fieldChanges(before: unknown, after: unknown, field = ''): Field
   return [{field, before: shown(before, field), after: shown(after, field)}]
 }
 
-/** A value that is not JSON is returned as text, or as base64 if it is not text. */
+/** A value that is not JSON is returned as text, or as base64 if it is not text, unless it may have a password. */
 function decoded(value: Uint8Array | null): unknown {
   if (value === null) return null
   try {
     return decodeRecord(value)
   } catch {
-    return textOrBase64(value)
+    return Buffer.from(value).includes('password') ? `(hidden: ${value.length} bytes, not JSON)` : textOrBase64(value)
   }
 }
 
