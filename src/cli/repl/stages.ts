@@ -172,8 +172,10 @@ function matcher(pattern: string, switches: string): (text: string) => boolean {
   }
 }
 
+/** Drops the text of the result, which shows the former rows. */
 function withRows(shown: ShownResult, rows: readonly unknown[]): ShownResult {
-  return {...shown, result: {...shown.result, rows}}
+  const {text: _, ...result} = shown.result
+  return {...shown, result: {...result, rows}}
 }
 
 /** `fields` are the fields of the rows, needed if there are no rows. */

@@ -110,3 +110,9 @@ test('earlier results are available by their age, and their parts by a path', ()
   expect(variables.expand('$_.length')).toEqual(['3'])
   expect(() => variables.set('_', rows)).toThrow(expect.objectContaining({errorName: 'USAGE'}))
 })
+
+test('a stage that chooses rows also changes a result that is shown as a text', async () => {
+  const asText = {...rows, result: {...rows.result, text: 'all three rows'}}
+  const {result} = (await runStage('where id == 1', asText, new Variables())) ?? asText
+  expect(await resultText(result, options)).toMatch(/^ID +STATE +COPIES\n *1 +lost +0\n$/)
+})
