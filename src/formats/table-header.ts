@@ -95,9 +95,10 @@ export function filled(row: readonly string[]): number {
 
 /** A second column of the same name gets a number, so that each can be named. */
 export function distinct(names: readonly string[]): string[] {
-  const seen = new Map<string, number>()
+  const [seen, taken] = [new Map<string, number>(), new Set(names)]
   return names.map((name) => {
-    const times = (seen.get(name) ?? 0) + 1
+    let times = (seen.get(name) ?? 0) + 1
+    while (times > 1 && taken.has(`${name} (${times})`)) times++
     seen.set(name, times)
     return times === 1 || name === '' ? name : `${name} (${times})`
   })

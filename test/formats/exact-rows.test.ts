@@ -13,6 +13,7 @@ import type {EncodedColumn, EncodedDocument} from '../../src/formats/encoder.js'
 import {fileEncoder} from '../../src/formats/file-encoder.js'
 import {openRows} from '../../src/formats/open-rows.js'
 import {plainReading, type Row} from '../../src/formats/row-source.js'
+import {distinct} from '../../src/formats/table-header.js'
 import {property} from '../harness/property.js'
 
 async function read(name: string, content: string | Uint8Array, hasFormulaGuard = true) {
@@ -243,4 +244,8 @@ describe('the formula guard', () => {
     )
     expect([found.columns, ...found.cells]).toEqual([names, ...cells])
   })
+})
+
+test('a repeated column gets a name that no other column has', () => {
+  expect(distinct(['a', 'a', 'a (2)', 'a'])).toEqual(['a', 'a (3)', 'a (2)', 'a (4)'])
 })
