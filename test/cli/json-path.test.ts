@@ -21,6 +21,7 @@ test.each<[string, unknown[]]>([
   ['[?(state != "ok")].id', [2]],
   ["[?(@.state == 'ok')].value.name", ['a']],
   ['[?value.replicas[0] == 3].id', [2]],
+  ["[?(@.state == 'o@.k')].id", []],
   ['..name', ['a', 'b']],
   ["[1].value['odd key']", [true]],
   ['[0].value.*', [[1, 2], 'a']],

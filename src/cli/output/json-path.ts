@@ -46,7 +46,7 @@ function filterAt(text: string, at: number): {expression: string; end: number} |
     else if (character === '"' || character === "'") quote = character
     else if (character === '[') depth++
     else if (character === ']' && --depth === 0) {
-      return {expression: text.slice(at + opening.length, end).replace(/@\./g, ''), end: end + 1}
+      return {expression: text.slice(at + opening.length, end).replace(/("[^"]*"|'[^']*')|@\./g, '$1'), end: end + 1}
     }
   }
   return null

@@ -24,6 +24,7 @@ export async function streamRows<Row>(
   view: View<Row>,
   {presentation, clock, source, interrupt, forMs}: StreamOptions,
 ): Promise<void> {
+  if (presentation.limit === 0) return
   const closed = new AbortController()
   const timeout = new AbortController()
   const onClosed = () => closed.abort()

@@ -53,8 +53,7 @@ export class TransferLine {
 }
 
 function durationText(seconds: number): string {
-  const whole = Math.round(seconds)
+  const [whole, minutes] = [Math.round(seconds), Math.round(seconds / 60)]
   if (whole < 60) return `${whole} s`
-  if (whole < 3_600) return `${Math.round(whole / 60)} min`
-  return `${Math.floor(whole / 3_600)} h ${Math.round((whole % 3_600) / 60)} min`
+  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`
 }
