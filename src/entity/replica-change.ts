@@ -64,3 +64,8 @@ export interface ReplicaChange {
 export function isUnderWay({state}: ReplicaChange): boolean {
   return state === 'running' || state === 'cancelling'
 }
+
+/** The reason with which the replica that a change removes goes into quarantine. */
+export function retirementReason({id, reason}: ReplicaChange, node: NodeId): string {
+  return `replica change ${id} (${reason}) removed the partition from node ${node}`
+}

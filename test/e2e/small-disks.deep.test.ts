@@ -79,6 +79,7 @@ test('masters even out the disks of servers that have the same number of replica
   ])
   await run('node uncordon 2')
   await until('a replica has moved', async () => String(await nodesOf('large')) === '1,1,2', 60_000, 300)
+  await until('its copy is deleted', async () => (await run('partitions quarantine')).length === 0, 60_000, 300)
   // In these rounds nothing moves back or on.
   await delay(3_000)
   expect([await nodesOf('large'), await nodesOf('empty')]).toEqual([

@@ -3,19 +3,20 @@
  * carries out changes of replicas. It keeps nothing but clocks, so any master can go on.
  *
  * - It begins only when no server has come or gone, and nothing has been wrong or under way, for `auto_balance_time`.
+ * - After the next calm, it deletes the copy that its move has left in quarantine. Otherwise a move would free no room.
  * - If the load is uneven and no step succeeds for long, a notice says why.
  * - It leaves the cluster as it is for a day after an operator has placed a leader or a replica, or has cancelled a move.
  */
 import type {AutoBalance} from '../../config/config.js'
 import type {BackupTask} from '../../entity/backup.js'
 import type {NodeId} from '../../entity/ids.js'
-import {cancelledOnRequest, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
+import {cancelledOnRequest, isUnderWay, type ReplicaChange, retirementReason} from '../../entity/replica-change.js'
 import type {ServerStats} from '../../entity/report.js'
 import type {LastTransfer, Notice} from '../../entity/routine.js'
 import {putRecord} from '../../meta/repository.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import type {ReplicaChanges} from '../replicas/replica-changes.js'
-import {reportTimeoutMs, statsOfServers} from '../servers/partition-servers.js'
+import {callServer, reportTimeoutMs, statsOfServers} from '../servers/partition-servers.js'
 import type {AntiAffinity} from '../spaces/placement.js'
 import type {LeaderElectedTask} from '../tasks/leader-elected-task.js'
 import {RepeatedRounds} from '../tasks/repeated-rounds.js'
@@ -41,6 +42,7 @@ export class Balancer {
   /** The steps that this master has taken since its start. */
   readonly steps = {leader: 0, replica: 0}
   readonly rounds: RepeatedRounds<void>
+  readonly #tidied = new WeakSet<ReplicaChange>()
   #calmSinceMs = 0
   #unevenSinceMs = 0
   #reason: string | null = null
@@ -85,8 +87,11 @@ export class Balancer {
     await this.#noteStall(unrest, call)
     if (unrest !== null) return this.#wait(unrest)
     if (clock.nowMs() - this.#calmSinceMs < this.settings.calmMs) return
+    const moved = [...view.replicaChanges.values()].filter(
+      (change) => change.reason === 'auto_balance' && change.state === 'done' && !this.#tidied.has(change),
+    )
     // A cluster that is even by its records is not asked.
-    if (this.settings.mode !== 'disk' && this.#next(new Map()) === null) return
+    if (moved.length === 0 && this.settings.mode !== 'disk' && this.#next(new Map()) === null) return
     if (!(await this.task.isHeldHere(call))) return
     const stats = await statsOfServers(dependencies, call)
     const silent = [...view.servers.keys()].find((node) => !stats.has(node))
@@ -95,6 +100,9 @@ export class Balancer {
     if (members.some(({status, errors}) => status === null || errors.length > 0)) return this.#wait('etcd is not well')
     const fault = this.#unrest() ?? faultIn(view, stats)
     if (fault !== null) return this.#wait(fault)
+    for (const change of moved) await this.#deleteCopy(change, stats, call)
+    // The next round sees the room that this has made.
+    if (moved.length > 0) return
     const step = this.#next(stats)
     if (step === null) {
       this.#reason = 'the servers with less load have no room'
@@ -110,6 +118,22 @@ export class Balancer {
     this.#reason = null
     log.info('master.balance.step', {...step})
     await this.#endStall(call)
+  }
+
+  /** The copy stays unless the server that took the replica has documents in it, because they may have been lost there. */
+  async #deleteCopy(change: ReplicaChange, stats: ReadonlyMap<NodeId, ServerStats>, call: Call): Promise<void> {
+    const {dependencies} = this
+    const {partition_id: partition, add, remove: node} = change
+    const hasDocuments = add && stats.get(add)?.partition_infos?.some((one) => one.pid === partition && one.doc_num > 0)
+    if (hasDocuments && node && stats.has(node)) {
+      const {data} = await callServer(dependencies, node, 'quarantine', {}, call)
+      const copy = data.find((one) => one.partition_id === partition && one.reason === retirementReason(change, node))
+      if (copy !== undefined) {
+        await callServer(dependencies, node, 'clearQuarantine', {directories: [copy.directory]}, call)
+        dependencies.log.info('master.balance.copy-deleted', {partition, node, bytes: copy.bytes})
+      }
+    }
+    this.#tidied.add(change)
   }
 
   /** What an operator has chosen is no stall, and a move under way has its own alert. */

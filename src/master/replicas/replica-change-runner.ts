@@ -6,7 +6,7 @@
  * do not wait for each other: a new member that hangs delays only its own change.
  */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
+import {isUnderWay, type ReplicaChange, retirementReason} from '../../entity/replica-change.js'
 import {identityOf, type Space} from '../../entity/space.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
@@ -160,7 +160,7 @@ export class ReplicaChangeRunner {
 
   async #retire(node: NodeId, change: ReplicaChange, space: Space, call: Call): Promise<void> {
     const {dependencies} = this.parts
-    const reason = `replica change ${change.id} (${change.reason}) removed the partition from node ${node}`
+    const reason = retirementReason(change, node)
     const request = {partitionId: change.partition_id, owner: identityOf(space), change: change.id, reason}
     await callServer(dependencies, node, 'retireReplica', request, call, joinTimeoutMs).catch(async (thrown) => {
       const {joinedBy} = toCodedError(thrown).facts
