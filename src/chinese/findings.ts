@@ -411,13 +411,15 @@ export const findingsChinese = {
     '节点 {node} 与它失去联系 {count} 次，最早在 {first} 前，最近在 {last} 前：它的网络不稳定，或进程反复重启、暂停',
   'partition {id} has held at least {count} elections, first {first} ago and last {last} ago: its leadership was transferred, or its leaders lost contact or paused':
     '分区 {id} 至少进行了 {count} 次选举，最早在 {first} 前，最近在 {last} 前：它的主副本被转移过，或者主副本曾失去联系、暂停',
+  'its checkpoint on node {node} has failed {count} times, first {first} ago and last {last} ago, so its log grows and backups wait: {error}':
+    '它在节点 {node} 上的检查点已失败 {count} 次，最早在 {first} 前，最近在 {last} 前，因此日志不断增长，备份在等待：{error}',
   'its replica on node {node} has failed {count} times, first {first} ago and last {last} ago, and was opened again: {error}':
     '它在节点 {node} 上的副本已出错并重新打开 {count} 次，最早在 {first} 前，最近在 {last} 前：{error}',
   'a thread of its engine has crashed or hung {count} times, first {first} ago and last {last} ago':
     '它的引擎线程已崩溃或卡住 {count} 次，最早在 {first} 前，最近在 {last} 前',
   'fault that keeps coming back': '反复出现的故障',
-  'Each server remembers for 15 minutes when it lost contact with another one, when a partition held an election, when a replica failed and when a thread of the engine ended. These heal by themselves, so the cluster looks healthy in between; from the third time on they are reported. The log of the server has the cause of each. A restart clears what a server remembers.':
-    '每台服务器会把以下事件记住 15 分钟：与其他服务器失去联系、分区进行选举、副本出错、引擎线程终止。这些故障会自行恢复，所以集群在间隙中看起来是健康的；从第三次起会被报告。每次的原因都在服务器的日志里。重启会清除服务器记住的事件。',
+  'Each server remembers for 15 minutes when it lost contact with another one, when a partition held an election, when a replica or a checkpoint failed and when a thread of the engine ended. The cluster looks healthy in between; from the third time on they are reported. The log of the server has the cause of each. A restart clears what a server remembers.':
+    '每台服务器会把以下事件记住 15 分钟：与其他服务器失去联系、分区进行选举、副本或检查点出错、引擎线程终止。集群在间隙中看起来是健康的；从第三次起会被报告。每次的原因都在服务器的日志里。重启会清除服务器记住的事件。',
   'it takes {share} of the calls to the {count} partitions of {space}: {requests} in the last minute':
     '在 {space} 的 {count} 个分区中，它承担了 {share} 的调用：最近一分钟 {requests} 次',
   'partition that takes most of the load': '承担大部分负载的分区',

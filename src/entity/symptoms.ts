@@ -20,9 +20,10 @@ export interface BrokenLink {
  * - `contact`: a node has stopped answering a leader on this server.
  * - `election`: the term of a partition has risen, because it elected a leader or tried to.
  * - `replica`: the replica of a partition has failed, and was opened again.
+ * - `checkpoint`: an automatic checkpoint of a partition has failed.
  * - `thread`: a thread of the engine has crashed or hung.
  */
-export type IncidentKind = 'contact' | 'election' | 'replica' | 'thread'
+export type IncidentKind = 'contact' | 'election' | 'replica' | 'checkpoint' | 'thread'
 
 /** An incident that has happened several times lately. */
 export interface RepeatedIncident {

@@ -76,7 +76,7 @@ it('an incident is reported from the third time on, for 15 minutes, and counts o
     const error = new Error(`failure ${time}`)
     for (let look = 0; look < 2; look++) {
       incidents.noteSilent(new Set([nodeId(2)]))
-      incidents.noteFailure(7, error)
+      incidents.noteFailure('replica', 7, error)
       incidents.noteThreadsLost(time)
       incidents.noteTerms(new Map([[partition, 1 + time]]))
     }

@@ -198,6 +198,10 @@ export class PartitionReplica {
     return this.#open?.state.failure ?? this.#open?.replica.failure ?? null
   }
 
+  get checkpointFailure(): Error | null {
+    return this.#open?.checkpointing.upkeep.lastFailure ?? null
+  }
+
   /** The members that did not answer this leader at the last tick. */
   get silentMembers(): readonly NodeId[] {
     return this.#silentMembers

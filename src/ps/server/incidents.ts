@@ -39,8 +39,9 @@ export class Incidents {
   }
 
   /** The same error counts once. */
-  noteFailure(partition: number, error: Error): void {
-    if (this.#histories.get(`replica ${partition}`)?.error !== error) this.#note('replica', partition, error)
+  noteFailure(kind: 'replica' | 'checkpoint', partition: number, error: Error | null): void {
+    if (error !== null && this.#histories.get(`${kind} ${partition}`)?.error !== error)
+      this.#note(kind, partition, error)
   }
 
   /** `total` is the number since the start. */

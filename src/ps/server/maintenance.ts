@@ -181,7 +181,8 @@ export class Maintenance {
     {now, isPinning}: {readonly now: number; readonly isPinning: boolean},
   ): void {
     const {partition} = lifecycle
-    if (partition?.ownFailure != null) this.incidents.noteFailure(id, partition.ownFailure)
+    this.incidents.noteFailure('replica', id, partition?.ownFailure ?? null)
+    this.incidents.noteFailure('checkpoint', id, partition?.checkpointFailure ?? null)
     if (lifecycle.isDue(now)) void this.kept.reopen(id)
     else if (partition !== null) {
       partition.tick()

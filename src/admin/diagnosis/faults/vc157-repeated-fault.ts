@@ -11,6 +11,8 @@ const say = texts({
     'partition {id} has held at least {count} elections, first {first} ago and last {last} ago: its leadership was transferred, or its leaders lost contact or paused',
   'VC157.replica':
     'its replica on node {node} has failed {count} times, first {first} ago and last {last} ago, and was opened again: {error}',
+  'VC157.checkpoint':
+    'its checkpoint on node {node} has failed {count} times, first {first} ago and last {last} ago, so its log grows and backups wait: {error}',
   'VC157.thread': 'a thread of its engine has crashed or hung {count} times, first {first} ago and last {last} ago',
 })
 
@@ -23,7 +25,7 @@ export const vc157 = doctorCheck({
   severity: 'warning',
   title: 'fault that keeps coming back',
   explanation:
-    'Each server remembers for 15 minutes when it lost contact with another one, when a partition held an election, when a replica failed and when a thread of the engine ended. These heal by themselves, so the cluster looks healthy in between; from the third time on they are reported. The log of the server has the cause of each. A restart clears what a server remembers.',
+    'Each server remembers for 15 minutes when it lost contact with another one, when a partition held an election, when a replica or a checkpoint failed and when a thread of the engine ended. The cluster looks healthy in between; from the third time on they are reported. The log of the server has the cause of each. A restart clears what a server remembers.',
   needs: ['nodes'],
   restsOnAnswers: true,
   *check(snapshot): Iterable<Found> {
@@ -38,8 +40,8 @@ export const vc157 = doctorCheck({
         next: `vearchctl node logs ${node}`,
       } as const
       if (kind === 'thread') yield {...common, subject: ofNode(node), message: say('VC157.thread', times)}
-      if (kind === 'replica' && snapshot.partitions.has(partitionId(id)))
-        yield {...common, subject: ofPartition(partitionId(id)), message: say('VC157.replica', {...times, node, error})}
+      if ((kind === 'replica' || kind === 'checkpoint') && snapshot.partitions.has(partitionId(id)))
+        yield {...common, subject: ofPartition(partitionId(id)), message: say(`VC157.${kind}`, {...times, node, error})}
       // An operator may have caused the other kinds, by restarts. So they are notes, and only the worst of a subject is told.
       const space = snapshot.partitions.get(partitionId(id))?.listing?.space.value
       if (kind === 'election' && space !== undefined && isFirst(`${space.db_id}/${space.id}`)) {
