@@ -480,6 +480,7 @@ const rows: readonly Row[] = [
     ['partition 2'],
     nothing,
   ],
+  ['checkpoints that keep failing', 'VC157', repeated('checkpoint', 2), ['partition 2'], nothing],
   ['threads that keep crashing', 'VC157', repeated('thread', 0), ['node 1'], nothing],
   [
     'a server that has just lost its lease',
@@ -1404,7 +1405,9 @@ test('a full server passes on what others can lead, and has to give up an only r
   const keepAllAlone = (cluster: ClusterFixture) => {
     for (const partition of [1, 2]) cluster.keepOnly(1, partition)
   }
-  expect(nextFor(keepAllAlone)).toBe('vearchctl partitions move 1 --from 1')
+  expect(nextFor(keepAllAlone)).toBe(
+    'vearchctl partitions move 1 --from 1 && vearchctl partitions quarantine clear --node 1',
+  )
 })
 
 test('a recorded leader without a replica is not advised a repair while nobody leads', () => {

@@ -96,7 +96,9 @@ function unblocking(node: NodeId, snapshot: ClusterSnapshot): string | null {
     return `vearchctl partitions transfer-leader --from ${node}`
   }
   const [only] = led
-  return only === undefined ? null : `vearchctl partitions move ${only.id} --from ${node}`
+  // The move alone frees nothing, because it leaves a copy.
+  const clear = `vearchctl partitions quarantine clear --node ${node}`
+  return only === undefined ? null : `vearchctl partitions move ${only.id} --from ${node} && ${clear}`
 }
 
 function stuckOn(node: NodeId, {partitions}: ClusterSnapshot): PartitionId[] {
