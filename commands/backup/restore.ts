@@ -22,7 +22,7 @@ import {type CodedError, misuse} from '../../src/errors/coded-error.js'
 export default class BackupRestore extends BaseCommand<typeof BackupRestore> {
   static override summary = 'Restore a space, or all spaces of a db, from a backup of its documents.'
   static override description =
-    `Makes a new space, and its db if there is none. An existing space is never overwritten: choose another name with --as. The space answers when all its replicas have their documents; if the restore fails, nothing is left of the space.
+    `Makes a new space, and its db if there is none. An existing space is never overwritten: choose another name with --as. The space answers when all its replicas have their documents; if the restore fails, the space is removed.
 
 With --at, the log that a schedule has shipped leads from a backup to that second: the space has every write that was acknowledged before it, and none that was sent after it. backup list tells which times are possible.
 

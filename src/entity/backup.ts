@@ -1,5 +1,5 @@
 /** Backups of documents, as plain data. `src/backup` reads and writes them. */
-import type {PartitionId} from './ids.js'
+import type {PartitionId, SpaceId} from './ids.js'
 import type {Space} from './space.js'
 
 /**
@@ -87,6 +87,8 @@ export interface BackupTask extends BackupSubject {
   readonly place: string
   /** For a restore, the key of the record of its backup. */
   readonly source?: string
+  /** For a restore, the space that it makes. */
+  readonly space_id?: SpaceId
   readonly status: 'running' | 'completed' | 'failed'
   /** The numbers of partitions, or of replicas for a restore. */
   readonly total_tasks: number

@@ -142,6 +142,19 @@ test('a mass delete is undone by a restore to the second before it', async () =>
   await writeFile(join(golden, 'restored.json'), `${JSON.stringify({at, ids: await idsIn(restored.space)})}\n`)
 })
 
+test('a restore is complete if its master has died after publishing the space', async () => {
+  const etcd = etcdClient(cluster.masters[0]?.etcd ?? '')
+  const key = '/test/vearchctl/tasks/restore/db/plain'
+  const ended = (await etcd.get(key).json()) as object
+  const statusWith = async (fields: object) => {
+    await etcd.put(key).value(JSON.stringify({...ended, status: 'running', completed: [], ...fields}))
+    return (await cluster.ask<{status: string}>('GET', '/restore/dbs/db/spaces/plain/progress')).status
+  }
+  expect([await statusWith({space_id: 9_999}), await statusWith({})]).toEqual(['failed', 'completed'])
+  await etcd.put(key).value(JSON.stringify(ended))
+  etcd.close()
+})
+
 test('a log that was shipped in a released format is applied', async () => {
   const path = join(home, 'golden')
   await mkdir(path)
@@ -339,7 +352,7 @@ test('a renamed space keeps its schedule, and a shorter retention is a destructi
   await until('it is backed up under its new name', async () => (await row())?.newest != null, 60_000, 300)
   await cli('backup', 'schedule', 'db/renamed', '--to', place, '--keep=30d')
   const {body} = await cli('backup', 'schedule', 'db/renamed', '--to', place, '--dry-run')
-  expect(body.data?.[0]?.step).toBe('schedule backups of db/renamed, and keep them for 7d instead of 30d')
+  expect(body.data?.[0]?.step).toBe(`schedule backups of db/renamed to ${place}, and keep them for 7d instead of 30d`)
 })
 
 test.each([

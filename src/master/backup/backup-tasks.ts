@@ -8,6 +8,7 @@
 import type {BackedUpSpace} from '../../backup/backup-layout.js'
 import type {RemovalLock} from '../../backup/backup-removal.js'
 import type {BackupTask, BackupTaskKind} from '../../entity/backup.js'
+import {isBeingCreated} from '../../entity/space.js'
 import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
@@ -199,6 +200,10 @@ export class BackupTasks {
       if (stored === null) return null
       const {value: task, modRevision} = stored
       if (task.status !== 'running' || (await this.#isRunning(task, call))) return {task, isLost: false}
+      // The master of a restore may have died between publishing the space and ending the task.
+      const space = task.space_id && this.dependencies.view.spaces.get(task.space_id)
+      if (space && !isBeingCreated(space))
+        return {task: {...task, status: 'completed', completed: [task.version_id]}, isLost: false}
       // A task that ends normally deletes its claim too, so its master is lost only if the record is still unchanged.
       if ((await repository.record<BackupTask>(key, call))?.modRevision === modRevision) return {task, isLost: true}
     }
@@ -233,7 +238,10 @@ function beingRemoved(db: string, space: string): CodedError {
   return paramError(`a backup of db:[${db}] space:[${space}] is being deleted; try again after that`, {retryable: true})
 }
 
-type TaskState = Pick<BackupTask, 'total_tasks' | 'completed_tasks' | 'total_bytes' | 'stored_bytes' | 'waits_for'>
+type TaskState = Pick<
+  BackupTask,
+  'total_tasks' | 'completed_tasks' | 'total_bytes' | 'stored_bytes' | 'waits_for' | 'space_id'
+>
 
 /** A task that runs on this master. */
 export class RunningTask {
@@ -252,9 +260,9 @@ export class RunningTask {
     this.#show({total_tasks: total, completed_tasks: 0})
   }
 
-  oneDone(): void {
+  oneDone(made: Pick<BackupTask, 'space_id'> = {}): void {
     const {completed_tasks} = this.#progress
-    this.#show({...this.#progress, completed_tasks: completed_tasks + 1, waits_for: ''})
+    this.#show({...this.#progress, ...made, completed_tasks: completed_tasks + 1, waits_for: ''})
   }
 
   stored(bytes: number, total: number): void {

@@ -147,7 +147,7 @@ export class Restores {
           const {replaysLog} = await task.persistently(what, own, attempt)
           if (at !== undefined && !replaysLog)
             throw refused(`node ${node} runs an earlier version, which can not restore to a time`)
-          task.oneDone()
+          task.oneDone({space_id: space.id})
         } catch (thrown) {
           failed.abort(thrown)
           throw thrown

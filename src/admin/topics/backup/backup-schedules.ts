@@ -51,7 +51,7 @@ export async function scheduleRequest(
   const needs = ['scheduleBackups'] as const
   const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs, isDestructive: after < before}
   if (storage === null) return {...common, step: `end the scheduled backups of ${name}${expiry}`, method: 'DELETE'}
-  const [step, body] = [`schedule backups of ${name}${expiry}`, {...settings, ...storage.body}]
+  const [step, body] = [`schedule backups of ${name} to ${storage.address}${expiry}`, {...settings, ...storage.body}]
   return {...common, step, method: 'PUT', body, after: settings, destination: storage.address}
 }
 
