@@ -38,14 +38,16 @@ export function wordsTest(condition: WordCondition): (text: string) => boolean {
 /** A part of a text, in Unicode code points; `to` is exclusive. */
 export type TextPlace = [from: number, to: number]
 
-const unspaced = String.raw`\p{sc=Han}${unspacedScripts}`
-const letters = String.raw`(?:(?![${unspaced}])[\p{L}\p{N}\p{M}])+`
+/** Runs are found before the text is normalised, so these include the combining and half-width signs of kana, which have no script. */
+const unspaced = String.raw`\p{sc=Han}${unspacedScripts}\u3099\u309a\uff70\uff9e\uff9f`
+const letters = String.raw`(?:(?![${unspaced}])[\p{L}\p{N}\p{M}\u00ad])+`
 const runs = new RegExp(String.raw`([${unspaced}]+)|${letters}(?:[-_.]{1,2}${letters})*(?:\+\+|#)?`, 'gu')
-const plainRuns = /[\p{L}\p{N}\p{M}]+/gu
 
 /** Returns the function that finds the places with words of the query. They ascend, and neither overlap nor touch. */
 export function placeFinder(query: string, name: AnalyserName): (text: string) => TextPlace[] {
   const analyser = analyserNamed(name)
+  // A soft hyphen ends a word only for `basic`.
+  const plainRuns = name === 'basic' ? /[\p{L}\p{N}\p{M}]+/gu : /[\p{L}\p{N}\p{M}\u00ad]+/gu
   const wanted = new Set(analyser.words(query))
   const wantedIn = (text: string) => analyser.words(text).filter((word) => wanted.has(word))
   return (text) => {

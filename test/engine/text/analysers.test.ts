@@ -82,3 +82,16 @@ test.each<[string, string, string[]]>([
 ])('%s is marked in %s', (query, text, marked) => {
   expect(placeFinder(query, 'english')(text).map(([from, to]) => [...text].slice(from, to).join(''))).toEqual(marked)
 })
+
+test.each<[AnalyserName, string, string, string]>([
+  ['english', 'cooperation', 'in co\u00adop\u00aderation with', 'co\u00adop\u00aderation'],
+  ['english', 'ration cooperation', 'co\u00adope\u00adration', 'co\u00adope\u00adration'],
+  ['basic', 'op', 'co\u00adop', 'op'],
+  ['basic', 'ガス', 'a ｶﾞｽ b', 'ｶﾞｽ'],
+  ['standard', 'パン', 'a ﾊﾟﾝ b', 'ﾊﾟﾝ'],
+  ['standard', 'キー', 'a ｷｰ b', 'ｷｰ'],
+  ['standard', 'ガス', 'a カ\u3099ス b', 'カ\u3099ス'],
+])('%s marks %s where it finds it in %s', (name, query, text, marked) => {
+  expect(wordsTest({field: 'text', operator: 'HAS ANY WORD', value: query, analyser: name})(text)).toBe(true)
+  expect(placeFinder(query, name)(text).map(([from, to]) => text.slice(from, to))).toEqual([marked])
+})
