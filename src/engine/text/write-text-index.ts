@@ -56,10 +56,9 @@ export async function writeTextIndex(
     for (const file of merged) runs.push((await WordDictionary.open(file, lengths)).all())
     await mergeRuns(writer, [...runs, await sortedRun(last, lengths, pause)], lengths, pause)
   }
-  const discard = async (discarded: readonly BlockFile[]) => {
-    for (const file of discarded) await file.close()
-    for (const file of discarded) await disk.remove(file.path)
-  }
+  // A run that cannot be removed only takes space until the next start, so it keeps no other run and fails no index.
+  const discard = (discarded: readonly BlockFile[]) =>
+    Promise.allSettled(discarded.flatMap((file) => [file.close(), disk.remove(file.path)]))
   try {
     for (let from = 0; ; ) {
       const {inverted, to} = await invert(rows, from, lengths, limits, pause)
@@ -74,7 +73,11 @@ export async function writeTextIndex(
       const merged = files.length < limits.filesMax ? [] : [...files]
       const path = join(folder, `${name}.run${from}`)
       const run = await writeBlockFile(disk, path, (writer) => writeRuns(writer, inverted, merged))
-      files.push(await BlockFile.open(disk, folder, run))
+      const opened = await BlockFile.open(disk, folder, run).catch(async (thrown: unknown) => {
+        await disk.remove(path)
+        throw thrown
+      })
+      files.push(opened)
       await discard(files.splice(0, merged.length))
       from = to
     }

@@ -70,6 +70,21 @@ describe(`writing a text index, seed ${seed}`, () => {
     expect(await disk.list(folder)).toEqual(['index.text'])
   })
 
+  test('leaves no run if a call of the disk fails', async () => {
+    const [some, counted] = [rows.slice(0, 200), await emptyDisk()]
+    const before = counted.calls
+    await writeIndex(counted, some, smallRuns)
+    for (let later = 0; later < counted.calls - before; later++) {
+      const disk = await emptyDisk()
+      disk.failNext('EIO', later)
+      const call = disk.calls + later
+      const written = await writeIndex(disk, some, smallRuns).catch(() => null)
+      // Only a file whose removal has failed remains.
+      const left = (await disk.list(folder)).filter((name) => disk.trace[call] !== `remove ${folder}/${name}`)
+      expect(left, disk.trace[call]).toEqual(written === null ? [] : ['index.text'])
+    }
+  })
+
   test('leaves no file if it is canceled', async () => {
     let pauses = 0
     await writeIndex(await emptyDisk(), rows, smallRuns, () => void pauses++)
