@@ -73,7 +73,7 @@ export class Flushes {
     const rewritten =
       sealed.liveCount === 0 ? null : await rewriteParts([sealed], {...job, caller: {aborted: false}, isUrgent: true})
     if (rewritten !== null) tail.hold(rewritten.segment)
-    parts.replace([tail], rewritten)
+    parts.replace([tail], rewritten === null ? [] : [rewritten])
     this.#unfinished.delete(flush)
     this.onFlushed()
     return rewritten

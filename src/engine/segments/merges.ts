@@ -10,7 +10,7 @@ import type {Caller} from '../read-turns.js'
 import {throwIfGone} from '../runtime/canceled.js'
 import {segmentRowsMax} from '../vectors/build-vector-index.js'
 import type {EngineFolder} from './engine-folder.js'
-import {reindexSegment, rewriteParts, type SegmentJob} from './make-segment.js'
+import {type Rewritten, reindexSegment, rewriteParts, type SegmentJob} from './make-segment.js'
 import {buildGroups, liveBytesOf, type MergeLimits, nextMerge} from './merge-policy.js'
 import type {Part} from './part.js'
 import type {PartList} from './part-list.js'
@@ -149,7 +149,7 @@ export class Merges {
         const job = {...this.#job(true), reusesIndexes: options.rebuild !== true}
         const [first, second] = group
         const isClean = first !== undefined && second === undefined && first.deletes.count === 0
-        await (isClean ? this.#reindex(first, job) : this.#rewrite(group, job))
+        await (isClean && first.count <= this.#limits.rowsMax ? this.#reindex(first, job) : this.#rewrite(group, job))
       }
     })
     if (options.automatic !== 'writing') this.recentRows -= recentRows
@@ -163,14 +163,24 @@ export class Merges {
     return segment.isIndexed && keys.every((key) => segment.indexFor(key) !== undefined)
   }
 
+  /** A segment that was made for a smaller index may have too many rows for the present one, and then becomes several. */
   async #rewrite(group: readonly OpenSegment[], job: SegmentJob): Promise<void> {
     const views = group.map((segment) => segment.view())
-    const isEmpty = views.every(({liveCount}) => liveCount === 0)
-    this.parts.replace(group, isEmpty ? null : await rewriteParts(views, job))
+    const {rowsMax} = this.#limits
+    const large = views.find(({liveCount}) => views.length === 1 && liveCount > rowsMax)
+    const rewritten: Rewritten[] = []
+    try {
+      for (const sources of large?.inPieces(rowsMax).map((piece) => [piece]) ?? [views])
+        if (sources.some(({liveCount}) => liveCount > 0)) rewritten.push(await rewriteParts(sources, job))
+    } catch (thrown) {
+      for (const {segment} of rewritten) segment.release()
+      throw thrown
+    }
+    this.parts.replace(group, rewritten)
   }
 
   async #reindex(segment: OpenSegment, job: SegmentJob): Promise<void> {
-    this.parts.replace([segment], {segment: await reindexSegment(segment, job), newRows: []})
+    this.parts.replace([segment], [{segment: await reindexSegment(segment, job), newRows: []}])
   }
 
   #job(isIndexed: boolean): SegmentJob {

@@ -84,21 +84,23 @@ export class PartList {
   }
 
   /**
-   * Puts a segment in the place of the parts that it was written from, or only removes them. Rows that have died since
-   * they were read die in the segment too.
+   * Puts segments in the place of the parts that they were written from, or only removes those. Rows that have died since
+   * they were read die in the segments too.
    */
-  replace(sources: readonly Part[], rewritten: Rewritten | null): void {
-    for (const [at, newRows] of rewritten?.newRows.entries() ?? []) {
-      const dead = sources[at]?.deletes.bitmap ?? new Uint32Array()
-      for (let row = nextRow(dead, 0); row >= 0; row = nextRow(dead, row + 1)) {
-        const newRow = newRows[row] ?? -1
-        if (newRow >= 0) rewritten?.segment.deletes.add(newRow)
+  replace(sources: readonly Part[], rewritten: readonly Rewritten[]): void {
+    for (const {segment, newRows} of rewritten) {
+      for (const [at, rows] of newRows.entries()) {
+        const dead = sources[at]?.deletes.bitmap ?? new Uint32Array()
+        for (let row = nextRow(dead, 0); row >= 0; row = nextRow(dead, row + 1)) {
+          const newRow = rows[row] ?? -1
+          if (newRow >= 0) segment.deletes.add(newRow)
+        }
       }
+      segment.useSchema(this.#schema)
     }
-    rewritten?.segment.useSchema(this.#schema)
     const last = this.#parts.findLast((part) => sources.includes(part))
     this.#parts = this.#parts.flatMap((part) => {
-      if (part === last && rewritten !== null) return [rewritten.segment]
+      if (part === last) return rewritten.map(({segment}) => segment)
       return sources.includes(part) ? [] : [part]
     })
     for (const source of sources) source.release()

@@ -9,6 +9,7 @@ import {
   emptyBitmap,
   fullBitmap,
   hasRow,
+  nextRow,
   type RowSet,
   rowSetOf,
   rowsInBoth,
@@ -89,6 +90,19 @@ export class PartView {
 
   get liveCount(): number {
     return this.live?.count ?? this.count
+  }
+
+  /** Divides the live rows evenly into views of at most `rowsMax`. */
+  inPieces(rowsMax: number): PartView[] {
+    const live = this.live?.bitmap ?? fullBitmap(this.count)
+    const length = Math.ceil(this.liveCount / rowsMax)
+    let row = nextRow(live, 0)
+    return Array.from({length}, () => {
+      const piece = emptyBitmap(this.count)
+      for (let room = this.liveCount / length; room > 0 && row >= 0; room--, row = nextRow(live, row + 1))
+        addRow(piece, row)
+      return new PartView(this.part, this.count, rowSetOf(piece))
+    })
   }
 
   /** Returns the live rows that pass the filter. */
