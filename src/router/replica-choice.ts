@@ -32,7 +32,8 @@ export function readLoadBalance(name: string): LoadBalance {
 export class ReplicaChoice {
   readonly #faultyUntilMs = new Map<NodeId, number>()
   readonly #inFlight = new Map<NodeId, number>()
-  #turn = 0
+  /** A search asks every partition, so one counter for all of them would give each the same replica every time. */
+  readonly #turns = new WeakMap<Partition, number>()
 
   constructor(
     private readonly view: LiveView,
@@ -47,7 +48,7 @@ export class ReplicaChoice {
       const server = this.view.servers.get(node)
       if (server !== undefined && this.#mayRead(partition, node, loadBalance)) servers.push(server)
     }
-    return servers.length < 2 ? servers : this.#faultyLast(this.#ordered(servers, loadBalance))
+    return servers.length < 2 ? servers : this.#faultyLast(this.#ordered(partition, servers, loadBalance))
   }
 
   /** The leader comes first. The other replicas can name a new leader if it has changed. */
@@ -74,8 +75,10 @@ export class ReplicaChoice {
     this.#inFlight.set(node, this.#calls(node) + change)
   }
 
-  #ordered(servers: readonly Server[], loadBalance: LoadBalance): readonly Server[] {
-    const turn = this.#turn++ % Math.max(1, servers.length)
+  #ordered(partition: Partition, servers: readonly Server[], loadBalance: LoadBalance): readonly Server[] {
+    const turns = this.#turns.get(partition) ?? 0
+    this.#turns.set(partition, turns + 1)
+    const turn = turns % servers.length
     const inTurn = [...servers.slice(turn), ...servers.slice(0, turn)]
     if (loadBalance === 'nearest_connection') {
       const distance = ({host_zone}: Server) => (host_zone === this.options.hostZone ? 0 : 1)

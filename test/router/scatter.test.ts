@@ -349,6 +349,15 @@ describe('a read', () => {
     expect(answered.sort()).toEqual([1, 1, 2, 2, 3, 3])
   })
 
+  test('uses the replicas of each partition in turn, although every search asks all partitions', async () => {
+    for (const id of [one, two]) await bench.node(id)
+    const {partitions} = makeSpace({}, {partitions: 2})
+    const placed = partitions.map((partition, at) => ({...partition, replicas: at === 0 ? [one, two] : [two, one]}))
+    const choice = new ReplicaChoice(bench.view, testEnv.clock, {raftConsistent: false, hostZone: ''})
+    const search = () => placed.map((partition) => choice.forRead(partition, 'random')[0]?.name)
+    expect([...search(), ...search()]).toEqual([1, 2, 2, 1])
+  })
+
   test('is sent to the leader, or never to it, as load_balance says', async () => {
     for (const id of [one, two, three]) await bench.node(id)
     await bench.partition([one, two, three], two)
