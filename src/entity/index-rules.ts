@@ -122,7 +122,7 @@ export function indexesFault(fields: readonly FieldSpec[], indexes: unknown, exi
 function numberFault(indexes: readonly IndexSpec[], existing: number): string | null {
   const count = (some: readonly IndexSpec[]) => {
     const ofFilters = some.filter(({type}) => isScalarIndexType(type) && type !== 'FTS')
-    return new Set(ofFilters.flatMap(({field_name, field_names}) => field_names ?? field_name)).size
+    return new Set(ofFilters.flatMap(({field_name, field_names}) => field_name || field_names)).size
   }
   const {max} = limits.indexedFields
   const wanted = count(indexes)

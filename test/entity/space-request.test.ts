@@ -124,6 +124,19 @@ describe('spaceFault refuses', () => {
       ),
       '129 fields have an index for filters, but a space has at most 128',
     ],
+    [
+      '129 indexes that have an empty field_names beside their field',
+      request({
+        fields: [...Array.from({length: 129}, (_, at) => ({name: `f${at}`, type: 'integer'})), vector],
+        indexes: Array.from({length: 129}, (_, at) => ({
+          name: `i${at}`,
+          type: 'INVERTED',
+          field_name: `f${at}`,
+          field_names: [],
+        })),
+      }),
+      '129 fields have an index for filters',
+    ],
     ['a dynamic string', withFields({...k, dynamic: true}), 'only type json can'],
     ['a nullable that is a text', withFields({...k, nullable: 'yes'}), 'nullable should be true or false'],
     ['a request without fields', request({fields: undefined}), 'fields should be a list'],
