@@ -77,29 +77,16 @@ export class DeleteService {
     const wanted = [...new Set(documentIds)]
     const outcomes = await outcomesOf(partitions, async (partition) => {
       const own = wanted.filter((id) => routing.candidatesOf(id).includes(partition))
-      const misplaced = await this.#existing(space, partition, wanted, own, context)
-      return this.#deleteIn(space, partition, [...own, ...misplaced], context)
+      if (own.length === wanted.length) return this.#deleteIn(space, partition, own, context)
+      const others = {ids: wanted.filter((id) => !own.includes(id)), projection: onlyIds, leader: true}
+      const {documents: misplaced} = await this.parts.scatter.write(space, partition, 'get', others, context)
+      return this.#deleteIn(space, partition, [...own, ...misplaced.map(({id}) => id)], context)
     })
     for (const outcome of outcomes) if ('answer' in outcome) for (const id of outcome.answer) deleted.add(id)
     for (const outcome of outcomes) if ('error' in outcome && isReplaced(outcome.error)) throw outcome.error
     const {failure} = partialAnswers(outcomes, 'writes', context.notes)
     const ids = wanted.filter((id) => deleted.has(id))
     return {total: ids.length, document_ids: ids, ...failure}
-  }
-
-  /** Returns the ids that this partition has although it does not own them. */
-  async #existing(
-    space: Space,
-    partition: PartitionId,
-    wanted: readonly string[],
-    own: readonly string[],
-    context: RequestContext,
-  ): Promise<readonly string[]> {
-    const ids = wanted.filter((id) => !own.includes(id))
-    if (ids.length === 0) return []
-    const body = {ids, projection: onlyIds, leader: true}
-    const {documents} = await this.parts.scatter.write(space, partition, 'get', body, context)
-    return documents.map(({id}) => id)
   }
 
   async #deleteIn(
