@@ -71,6 +71,8 @@ export class UpsertService {
     pieces: AsyncIterable<readonly unknown[]>,
     context: RequestContext,
   ): AsyncGenerator<string> {
+    // All pieces begin with the same record of the space, so none has to wait if the view is newer than that.
+    const {revision} = this.parts.layouts
     const {space, override} = await refusing('failed', async () => {
       const space = await this.parts.spaces.find(request, context)
       return {space, override: routingOf(space).checkOverride(request.partitions)}
@@ -93,7 +95,7 @@ export class UpsertService {
       context.signal.throwIfAborted()
       const items: UpsertItem[] = new Array(documents.length)
       const all = {documents, positions: documents.map((_, position) => position)}
-      await this.#write({request, space, override, batch: all, items}, context)
+      await this.#write({request, space, override, batch: all, items, revision}, context)
       total += items.filter(({code}) => code === undefined).length
       written.push(Buffer.from(JSON.stringify(items).slice(1, -1)))
     }
@@ -103,9 +105,9 @@ export class UpsertService {
   }
 
   /** Writes documents, and fills in their items. Those of replaced partitions are written to the new ones. */
-  async #write({request, space, override, batch, items}: Writing, context: RequestContext): Promise<void> {
+  async #write(writing: Writing, context: RequestContext): Promise<void> {
     const {scatter, layouts, spaces} = this.parts
-    const {revision} = layouts
+    const {request, space, override, batch, items, revision = layouts.revision} = writing
     // Another partition may have the id, and one of the two documents would be lost when the partitions are replaced.
     if (override.length > 0) refuseWithKeyFilter('partitions', context)
     const keeps = context.account?.filter ? Object.keys(context.account.filter) : null
@@ -169,6 +171,8 @@ interface Writing {
   readonly override: readonly PartitionId[]
   readonly batch: PartitionGroup
   readonly items: UpsertItem[]
+  /** The revision of the view before `space` was read; by default the present one. */
+  readonly revision?: number
 }
 
 /** Documents of a batch that have the same id all get the result of the last one. */

@@ -1,5 +1,5 @@
 /** A router that begins a request with a record of the space which is out of date, and has the current one soon after. */
-import {afterAll, beforeAll, expect, vi} from 'vitest'
+import {afterAll, beforeAll, expect, onTestFinished, vi} from 'vitest'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {test} from '../harness/with-etcd.js'
 import {RouterCluster} from './cluster.js'
@@ -75,4 +75,23 @@ test('an upsert does not follow its partitions to new ones that have other field
     document_ids: [{msg: expect.stringContaining('was changed during this write')}],
   })
   expect((await ask('count', {})).data.total).toBe(0)
+})
+
+test('the pieces of a large upsert do not wait for new partitions that the router knows already', async () => {
+  const {ask, change} = await newSpace()
+  const {rpc, router} = cluster.front
+  const [call, wait] = [rpc.call.bind(rpc), router.layouts.wait.bind(router.layouts)]
+  const calls = vi.spyOn(rpc, 'call').mockImplementationOnce(async (...first) => {
+    await change('PUT', '', {partition_num: 2})
+    return call(...first)
+  })
+  let pauses = 0
+  const waits = vi.spyOn(router.layouts, 'wait').mockImplementation((context, revision) => {
+    if (revision >= router.view.revision) pauses++
+    return wait(context, revision)
+  })
+  for (const mock of [calls, waits]) onTestFinished(() => mock.mockRestore())
+  const documents = Array.from({length: 3_000}, (_, at) => ({_id: String(at).padStart(200, '0'), v: [0, 0]}))
+  expect((await ask('upsert?timeout=60000', {documents})).data.total).toBe(3_000)
+  expect([pauses, (await ask('count', {})).data.total]).toEqual([0, 3_000])
 })
