@@ -19,7 +19,6 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {isAnswerTooLarge} from '../rpc/answer-size.js'
 import {onlyIds} from '../rpc/ps-messages.js'
 import {idsWithinKeyFilter, keyFilterOf, withKeyFilter} from './key-filter.js'
-import {isReplaced} from './layout-changes.js'
 import {outcomesOf, partialAnswers} from './outcome.js'
 import {refusing} from './refusal.js'
 import type {RouterParts} from './router-parts.js'
@@ -39,7 +38,8 @@ export class DeleteService {
 
   delete(request: SearchRequest, context: RequestContext): Promise<DeleteReply | WholeWrite> {
     const [deleted, rounds] = [new Set<string>(), new WriteRounds(context)]
-    return this.parts.layouts.follow(context, () => this.#delete(request, deleted, rounds, context))
+    const mayHaveWritten = () => deleted.size > 0 || rounds.mayHaveWritten()
+    return this.parts.layouts.follow(context, () => this.#delete(request, deleted, rounds, context), mayHaveWritten)
   }
 
   /** `before` has the ids that an earlier attempt has deleted. */
@@ -61,7 +61,7 @@ export class DeleteService {
     }
     return refusing('unprocessable', () =>
       filter === null
-        ? this.#byIds(space, partitions, request.documentIds, before, context)
+        ? this.#byIds(space, partitions, request.documentIds, before, rounds, context)
         : this.#byFilter(space, partitions, filter, request, context),
     )
   }
@@ -71,6 +71,7 @@ export class DeleteService {
     partitions: readonly PartitionId[],
     documentIds: readonly string[],
     deleted: Set<string>,
+    rounds: WriteRounds,
     context: RequestContext,
   ): Promise<DeleteReply> {
     const routing = routingOf(space)
@@ -83,7 +84,7 @@ export class DeleteService {
       return this.#deleteIn(space, partition, [...own, ...misplaced.map(({id}) => id)], context)
     })
     for (const outcome of outcomes) if ('answer' in outcome) for (const id of outcome.answer) deleted.add(id)
-    for (const outcome of outcomes) if ('error' in outcome && isReplaced(outcome.error)) throw outcome.error
+    rounds.throwIfReplaced(outcomes)
     const {failure} = partialAnswers(outcomes, 'writes', context.notes)
     const ids = wanted.filter((id) => deleted.has(id))
     return {total: ids.length, document_ids: ids, ...failure}

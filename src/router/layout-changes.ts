@@ -26,15 +26,22 @@ export class LayoutChanges {
     return this.parts.view.revision
   }
 
-  /** Makes the request until no partition is replaced, or its time is nearly up. */
-  async follow<T>(context: RequestContext, attempt: () => T | Promise<T>): Promise<T> {
+  /**
+   * Makes the request until no partition is replaced, or its time is nearly up. If it fails although other partitions or earlier
+   * attempts `mayHaveWritten`, its outcome is unknown.
+   */
+  async follow<T>(context: RequestContext, attempt: () => T | Promise<T>, mayHaveWritten?: () => boolean): Promise<T> {
     for (;;) {
       const {revision} = this
       try {
         return await attempt()
       } catch (thrown) {
         const error = thrown instanceof Refusal ? thrown.error : thrown
-        if (!(error instanceof CodedError) || !isReplaced(error) || !(await this.wait(context, revision))) throw thrown
+        if (!(error instanceof CodedError)) throw thrown
+        if (isReplaced(error) && (await this.wait(context, revision))) continue
+        if (!mayHaveWritten?.()) throw thrown
+        const unknown = new CodedError(error.errorName, error.detail, {outcome: 'unknown', cause: error})
+        throw thrown instanceof Refusal ? new Refusal(thrown.kind, unknown) : unknown
       }
     }
   }

@@ -28,7 +28,7 @@ export class UpdateService {
   update(request: UpdateRequest, context: RequestContext): Promise<WholeWrite> {
     const {spaces, scatter, layouts} = this.parts
     const rounds = new WriteRounds(context)
-    return layouts.follow(context, async () => {
+    const attempt = async () => {
       const space = await refusing('failed', () => spaces.find(request, context))
       const {partitions, ...update} = refusing('invalid', () => this.#checked(space, request, context))
       return rounds.run(partitions, spaces.unfinished(request, space), (partition) => {
@@ -40,7 +40,8 @@ export class UpdateService {
           return {count: updated, more: next !== null}
         }
       })
-    })
+    }
+    return layouts.follow(context, attempt, rounds.mayHaveWritten)
   }
 
   #checked(

@@ -2,7 +2,7 @@
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import {isReplaced} from './layout-changes.js'
-import {outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
+import {type ItemOutcome, outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
 import {refusing} from './refusal.js'
 import type {Unfinished} from './space-lookup.js'
 
@@ -18,10 +18,19 @@ const lastShare = 0.2
 
 export class WriteRounds {
   #total = 0
+  #hasUnknown = false
   readonly #lastMs: number
 
   constructor(private readonly context: RequestContext) {
     this.#lastMs = context.remainingMs() * lastShare
+  }
+
+  readonly mayHaveWritten = (): boolean => this.#total > 0 || this.#hasUnknown
+
+  /** Ends an attempt that has met a replaced partition, and remembers whether the outcome in another one is unknown. */
+  throwIfReplaced(outcomes: readonly ItemOutcome<unknown>[]): void {
+    this.#hasUnknown ||= outcomes.some((outcome) => 'error' in outcome && outcome.error.outcome === 'unknown')
+    for (const outcome of outcomes) if ('error' in outcome && isReplaced(outcome.error)) throw outcome.error
   }
 
   /** It may be called again after partitions were replaced, and then counts on. `rest` is added if the time was not enough. */
@@ -33,7 +42,7 @@ export class WriteRounds {
         if (!more || this.context.remainingMs() < this.#lastMs) return more
       }
     })
-    for (const outcome of outcomes) if ('error' in outcome && isReplaced(outcome.error)) throw outcome.error
+    this.throwIfReplaced(outcomes)
     // What was changed is reported, even if every partition has failed since.
     const done = partitions.slice(0, this.#total > 0 ? 1 : 0).map((partition) => ({partition, answer: false}))
     const {answers, failure} = refusing('unprocessable', () =>

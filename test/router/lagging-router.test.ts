@@ -1,5 +1,6 @@
 /** A router that begins a request with a record of the space which is out of date, and has the current one soon after. */
 import {afterAll, beforeAll, expect, onTestFinished, vi} from 'vitest'
+import {CodedError} from '../../src/errors/coded-error.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {test} from '../harness/with-etcd.js'
 import {RouterCluster} from './cluster.js'
@@ -94,4 +95,34 @@ test('the pieces of a large upsert do not wait for new partitions that the route
   const documents = Array.from({length: 3_000}, (_, at) => ({_id: String(at).padStart(200, '0'), v: [0, 0]}))
   expect((await ask('upsert?timeout=60000', {documents})).data.total).toBe(3_000)
   expect([pauses, (await ask('count', {})).data.total]).toEqual([0, 3_000])
+})
+
+const ids = [...'abcdefgh']
+const ofOne = {filters: {operator: 'AND', conditions: [{field: 'f', operator: '=', value: 1}]}}
+
+test.each<[string, object]>([
+  ['delete', {document_ids: ids}],
+  ['delete', {...ofOne, all: true}],
+  ['update', {...ofOne, set: {f: 2}}],
+])('%s %j that fails for one replaced partition says that others may have changed', async (verb, body) => {
+  const {ask, change} = await newSpace()
+  await change('PUT', '', {partition_num: 2})
+  await ask('upsert', {documents: ids.map((_id) => ({_id, v: [0, 0], f: 1}))})
+  const {rpc, router} = cluster.front
+  const call = rpc.call.bind(rpc)
+  let sealed: unknown
+  const calls = vi.spyOn(rpc, 'call').mockImplementation(async (place, method, request, options) => {
+    const {partitionId} = request as {partitionId?: number}
+    sealed ??= partitionId
+    if (partitionId !== sealed) return call(place, method, request, options)
+    throw new CodedError('PARTITION_IS_INVALID', 'sealed', {facts: {replaced: true}})
+  })
+  const outOfTime = vi.spyOn(router.layouts, 'wait').mockResolvedValue(false)
+  const [first, second] = [await ask(verb, body), await ask(verb, body)]
+  for (const mock of [calls, outOfTime]) mock.mockRestore()
+  expect((await ask('count', ofOne)).data.total).toBeLessThan(ids.length)
+  expect(first).toMatchObject({msg: 'partition_is_invalid:sealed', outcome: 'unknown'})
+  // Nothing was left to change in the other partition.
+  expect(second).toMatchObject({msg: 'partition_is_invalid:sealed'})
+  expect(second).not.toHaveProperty('outcome')
 })
