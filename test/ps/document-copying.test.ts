@@ -6,11 +6,13 @@ import fc from 'fast-check'
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest'
 import {partitionId} from '../../src/entity/ids.js'
 import type {PartitionChangeState, Space} from '../../src/entity/space.js'
+import {frameBytesMax} from '../../src/env/net/frame.js'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {DocumentCopying} from '../../src/ps/repartition/document-copying.js'
 import {slowdownMs} from '../../src/ps/repartition/transfer-account.js'
 import {encodeCommand} from '../../src/ps/state/command.js'
 import {type CommandResult, PartitionStateMachine} from '../../src/ps/state/partition-state-machine.js'
+import {decodeDocuments} from '../../src/rpc/document-codec.js'
 import type {PsCaller, PsRequest} from '../../src/rpc/ps-api.js'
 import {ModelEngine} from '../harness/model-engine.js'
 import {property} from '../harness/property.js'
@@ -163,6 +165,28 @@ describe('a partition that is replaced', () => {
     await enter('sealed', 4)
     expect(await copy()).toEqual({docid: 701, nextDocid: 701, waiting: 0, isSealed: true})
     expect((await copied()).sort(byId)).toEqual((await source.documents()).sort(byId))
+  })
+
+  test.each(['before', 'during'])('sends large documents from %s the copying in calls that fit', async (when) => {
+    const {source, enter, rpc, copy} = await prepared()
+    const tags = Array<string>(20).fill('x'.repeat(65_535))
+    // Small documents come first, so that the size of the others is a surprise.
+    const documents = Array.from({length: 640}, (_, n) => part(`d${n}`, n < 512 ? {n} : {tags}, [n, 0]))
+    if (when === 'during') await enter('copying', 3)
+    for (const document of documents) await source.apply(upsert(document))
+    await enter('sealed', 4)
+    const sent = new Set<string>()
+    let largest = 0
+    rpc.call = async (_, __, request) => {
+      const batch = (request as PsRequest<'takeDocuments'>).documents
+      for (const {id} of decodeDocuments(batch)) sent.add(id)
+      largest = Math.max(largest, batch.length)
+      return {} as never
+    }
+    expect(await copy()).toEqual({docid: 640, nextDocid: 640, waiting: 0, isSealed: true})
+    expect(sent.size).toBe(640)
+    // Both new partitions may be on one server, or one may get all documents.
+    expect(largest).toBeLessThan(frameBytesMax / 2)
   })
 
   test('refuses to copy what a client has put into the wrong partition', async () => {

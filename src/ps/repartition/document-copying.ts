@@ -7,7 +7,7 @@
  * the log at the end of the call. After a failure, some documents are copied again, which is idempotent.
  */
 
-import type {Document, FieldValue} from '../../entity/document.js'
+import type {Document} from '../../entity/document.js'
 import type {PartitionId} from '../../entity/ids.js'
 import {identityOf} from '../../entity/space.js'
 import type {Clock} from '../../env/clock.js'
@@ -15,6 +15,7 @@ import {Turns} from '../../env/tasks/turns.js'
 import {CodedError, refused} from '../../errors/coded-error.js'
 import {encodeDocuments} from '../../rpc/document-codec.js'
 import type {PsCaller, PsRequest, PsResponse} from '../../rpc/ps-api.js'
+import {DocumentSizes} from '../calls/document-sizes.js'
 import {declinedIfDamaged} from '../calls/read-errors.js'
 import {encodeCommand} from '../state/command.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
@@ -24,11 +25,11 @@ import type {CopyPosition} from './transfer-account.js'
 /** Limit on the documents of one read, which blocks writes. */
 const readMax = 64
 /**
- * A part ends after this many reads or, roughly, bytes. Its documents are not counted, because a few that change all the time
+ * A part ends after this many reads or bytes, as an answer counts them. Its documents are not counted, because a few that change all the time
  * would never fill it.
  */
 const partReadsMax = 8
-const partBytesMax = 4 * 1024 * 1024
+const partBytesMax = 8 * 1024 * 1024
 const takeTimeoutMs = 10_000
 
 export interface CopyingParts {
@@ -45,12 +46,14 @@ interface Part extends CopyShare {
   readonly until: number
   /** The position once it is copied. */
   readonly position: CopyPosition
+  readonly bytes: number
 }
 
 type Request = PsRequest<'copyDocuments'>
 
 export class DocumentCopying {
   readonly #turns = new Turns()
+  readonly #sizes = new DocumentSizes(() => this.parts.state.space)
 
   constructor(private readonly parts: CopyingParts) {}
 
@@ -105,16 +108,15 @@ export class DocumentCopying {
   /** Null if nothing follows the position. */
   async #nextPart(position: CopyPosition): Promise<Part | null> {
     let part = await this.#read(position)
-    let bytes = 0
-    for (let reads = 1; part !== null && reads < partReadsMax && bytes < partBytesMax; reads++) {
+    for (let reads = 1; part !== null && reads < partReadsMax && part.bytes < partBytesMax; reads++) {
       const more = await this.#read(part.position)
       if (more === null) break
-      bytes += more.documents.reduce((sum, document) => sum + roughBytes(document), 0)
       // If a document is in both reads, the later version wins.
       const again = new Set([...more.documents.map(({id}) => id), ...more.gone])
       part = {
         ...more,
         since: part.since,
+        bytes: part.bytes + more.bytes,
         documents: [...part.documents.filter(({id}) => !again.has(id)), ...more.documents],
         gone: [...part.gone.filter((id) => !again.has(id)), ...more.gone],
       }
@@ -126,15 +128,21 @@ export class DocumentCopying {
   #read({docid, change}: CopyPosition): Promise<Part | null> {
     const {state} = this.parts
     const projection = {fields: 'all', vectors: state.shape.vectors} as const
-    return state.whilePaused(async ({appliedIndex: index, nextDocid}) => {
+    // There must be room for one that has changed and one that was never copied.
+    const countNow = () => Math.max(2, this.#sizes.countAtOnce(projection, readMax))
+    const read = async (index: number, nextDocid: number): Promise<Part | null> => {
+      const count = countNow()
       // Frequently changing documents must not starve those that were never copied.
-      const changes = state.transfer.changesAfter(change, docid < nextDocid ? readMax / 2 : readMax)
+      const changes = state.transfer.changesAfter(change, docid < nextDocid ? Math.floor(count / 2) : count)
       const changed = changes.map(([id]) => id)
       const documents: Document[] = [...state.engine.fetch(changed, projection).values()]
       const present = new Set(documents.map(({id}) => id))
-      const room = readMax - documents.length
+      const room = count - documents.length
       const some = docid < nextDocid ? await state.engine.scan(docid, nextDocid, room, projection) : []
       documents.push(...some.filter(({id}) => !present.has(id)))
+      const bytes = this.#sizes.measure(projection, documents).reduce((sum, size) => sum + size, 0)
+      // Documents that are much larger than those before them might not fit in a call.
+      if (countNow() < count / 2) return read(index, nextDocid)
       const next = some.length < room ? nextDocid : (some.at(-1)?.docid ?? docid) + 1
       if (changes.length === 0 && next === docid) return null
       const gone = changed.filter((id) => !present.has(id))
@@ -143,9 +151,11 @@ export class DocumentCopying {
         until: index,
         documents,
         gone,
+        bytes,
         position: {docid: next, change: changes.at(-1)?.[1] ?? change},
       }
-    })
+    }
+    return state.whilePaused(({appliedIndex, nextDocid}) => read(appliedIndex, nextDocid))
   }
 
   async #send({since, until, documents, gone}: Part, {targets}: Request, signal: AbortSignal): Promise<void> {
@@ -162,13 +172,4 @@ export class DocumentCopying {
       }),
     )
   }
-}
-
-function roughBytes({fields, vectors}: Document): number {
-  const texts = Object.values(fields).reduce<number>((sum, value) => sum + lengthOf(value), 0)
-  return Object.values(vectors).reduce((sum, vector) => sum + vector.byteLength, texts)
-}
-
-function lengthOf(value: FieldValue): number {
-  return Array.isArray(value) ? value.join().length : typeof value === 'string' ? value.length : 8
 }
