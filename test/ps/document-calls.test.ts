@@ -43,6 +43,18 @@ test('a read that the engine gives up at its timeout fails as a timeout, not as 
   await expect(get({...read, ids: []}, {signal: late.signal})).rejects.toMatchObject({errorName: 'TIMEOUT'})
 })
 
+test('a call that is refused at once does not hold up the stop of the server', async () => {
+  const served = new ServedCalls({nodeId: here, env: testEnv, partitions: server.partitions})
+  const {newestCheckpoint} = served.serve({
+    newestCheckpoint: ({partitionId: id}) => server.partitions.get(id).checkpoints.newest(0),
+  })
+  const call = newestCheckpoint({partitionId: partitionId(2), atLeast: 0}, context())
+  await expect(call).rejects.toMatchObject({errorName: 'PARTITION_NOT_EXIST'})
+  const late = AbortSignal.timeout(1_000)
+  await served.drain(late)
+  expect(late.aborted).toBe(false)
+})
+
 /** The errors of 18 calls at once. A quarter of four slots lets one call run and 16 wait. */
 async function refusalsOf(call: () => Promise<unknown>): Promise<string[]> {
   const outcomes = await Promise.allSettled(Array.from({length: 18}, call))

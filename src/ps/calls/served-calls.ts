@@ -135,11 +135,13 @@ export class ServedCalls {
   #run<T>(method: string, signal: StopSignal, task: () => Promise<T>): Promise<T> {
     if (this.#draining)
       throw new CodedError('SERVICE_UNAVAILABLE', `node ${this.parts.nodeId} is stopping`, {retryable: true})
+    // A task that throws at once is not counted, because nothing would end it.
+    const work = task()
     this.#running++
     const ended = () => {
       this.#running--
     }
-    return beforeAbort(task(), ended, this.parts.env.clock, signal, method)
+    return beforeAbort(work, ended, this.parts.env.clock, signal, method)
   }
 }
 
