@@ -112,6 +112,16 @@ describe('data directories', () => {
     expect(await readdir(root)).toEqual(['a', 'b'])
   })
 
+  it('stay with the server that has made and locked them a moment before another one', async () => {
+    const paths = [join(root, 'new')]
+    const winner = new DataDirectories(systemDisk, paths)
+    const lock = (path: string) => winner.take().then(() => systemDisk.lock(path))
+    const loser = new DataDirectories({...systemDisk, lock}, paths)
+    await expect(loser.take()).rejects.toMatchObject({errorName: 'DATA_DIR_LOCKED'})
+    await expect(new DataDirectories(systemDisk, paths).take()).rejects.toMatchObject({errorName: 'DATA_DIR_LOCKED'})
+    await winner.release()
+  })
+
   it('are left unchanged when one of them cannot be written', async () => {
     await writeFile(join(root, 'file'), '')
     const directories = new DataDirectories(systemDisk, [join(root, 'a'), join(root, 'file', 'b')])

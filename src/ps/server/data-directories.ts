@@ -15,12 +15,14 @@ export class DataDirectories {
     const made: string[] = []
     try {
       for (const path of this.paths) {
-        if (!(await this.disk.exists(path))) made.push(path)
+        const isNew = !(await this.disk.exists(path))
         this.#locks.push(await this.disk.lock(path))
+        // Until it is locked, it may be that of a server which starts at the same time.
+        if (isNew) made.push(path)
       }
     } catch (thrown) {
+      for (const path of made) await this.disk.remove(path).catch(() => {})
       await this.release()
-      for (const path of made) if (await this.disk.exists(path)) await this.disk.remove(path)
       throw thrown
     }
   }
