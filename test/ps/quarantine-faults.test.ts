@@ -1,5 +1,5 @@
 /** What a quarantined copy keeps when its log is damaged, or the disk fails while it is moved. */
-import {mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
+import {cp, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, onTestFinished, test} from 'vitest'
@@ -99,6 +99,16 @@ test('a restore that was interrupted does not evict the copy that it had chosen'
   await expect(restore(first, directory)).rejects.toThrow('EIO')
   await first.stop()
   expect(await copies(await started(root))).toContainEqual(expect.objectContaining({directory, documents: 3}))
+})
+
+test('a backup that an operator has made beside a shelved copy does not hide that', async () => {
+  const root = await newDirectory()
+  const server = await started(root)
+  await put(server, 'abc')
+  await server.partitions.shelve({partitionId: one, space: {...space, version: 2}, keptUntil: 2 ** 32})
+  await cp(join(root, 'aside', '1-1'), join(root, 'aside', '1-1.bak'), {recursive: true})
+  await server.partitions.shelve({partitionId: one, space: {...space, version: 3}})
+  expect(server.partition().documents).toBe(3)
 })
 
 test('the engine is closed if the checkpoints cannot be listed after it was opened', async () => {

@@ -170,9 +170,10 @@ async function copiesOf(files: PartitionFiles): Promise<{directory: string; owne
 }
 
 async function numbersOf({disk, root, id}: PartitionFiles): Promise<number[]> {
-  const prefix = `${id}-`
-  const names = (await disk.list(join(root, 'aside'))).filter((name) => name.startsWith(prefix))
-  return names.map((name) => Number(name.slice(prefix.length))).sort((a, b) => a - b)
+  // An operator may have put a backup such as `1-2.bak` there.
+  const own = new RegExp(`^${id}-(\\d+)$`)
+  const numbers = (await disk.list(join(root, 'aside'))).flatMap((name) => own.exec(name)?.[1] ?? [])
+  return numbers.map(Number).sort((a, b) => a - b)
 }
 
 function quarantinePath({root, id}: PartitionFiles, number: number): string {
