@@ -39,6 +39,8 @@ export interface OneServerOptions {
   readonly ps?: Partial<PartitionHost['config']['ps']>
   readonly oldEngine?: OldEngine
   readonly segmentBytes?: number
+  /** Further data directories. */
+  readonly otherRoots?: readonly string[]
   /** `resource_limit_rate`. */
   readonly rate?: number
   readonly rpc?: PsCaller
@@ -60,7 +62,7 @@ export async function serverOn(root: string, disk: Disk, options: OneServerOptio
     segmentBytes: options.segmentBytes ?? 64 * 1024,
     partitions: async () => (await partitionsOnDisk(disk, [root])).map(partitionId),
   })
-  const config = testConfig([root])
+  const config = testConfig([root, ...(options.otherRoots ?? [])])
   const partitions = new Partitions({
     ...alone,
     ...(options.rpc === undefined ? {} : {rpc: options.rpc}),

@@ -1,6 +1,11 @@
-import {expect, test} from 'vitest'
+import {mkdtemp, rm} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {expect, onTestFinished, test} from 'vitest'
+import {partitionId} from '../../src/entity/ids.js'
 import {PartitionFiles} from '../../src/ps/replica/partition-files.js'
 import {emptyDisk} from '../engine/columns/segments.js'
+import {testEnv, testSpace} from './fixtures.js'
 import {serverOn} from './one-server.js'
 
 test('simultaneous changes of the settings of a replica are all in force, also after a restart', async () => {
@@ -23,4 +28,20 @@ test('simultaneous changes of the settings of a replica are all in force, also a
   })
   expect([settings.exhausted, second.partition().settings.exhausted]).toEqual([true, true])
   await second.stop()
+})
+
+test('a data directory that cannot be measured does not keep the others from being measured', async () => {
+  const [first, second] = [await mkdtemp(join(tmpdir(), 'measured-')), await mkdtemp(join(tmpdir(), 'measured-'))]
+  const server = await serverOn(first, testEnv.disk, {otherRoots: [second]})
+  onTestFinished(async () => {
+    await server.stop()
+    for (const root of [first, second]) await rm(root, {recursive: true, force: true})
+  })
+  // Partition 1 is in the second directory, and partition 2 in the first.
+  await server.partitions.create(partitionId(2), testSpace(2))
+  const {settings} = server.partitions.get(partitionId(2))
+  settings.measured(true)
+  await rm(second, {recursive: true})
+  await expect(server.partitions.maintenance.measure()).rejects.toThrow('ENOENT')
+  await expect.poll(() => settings.exhausted).toBe(false)
 })

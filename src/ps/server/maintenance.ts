@@ -2,7 +2,9 @@
  * What a server does for its partitions in the background: it reopens failed ones, starts checkpoints and builds, measures disk
  * and memory, checks its files, and removes old data from quarantine.
  */
+
 import type {PartitionId} from '../../entity/ids.js'
+import {groupBy} from '../../entity/maps.js'
 import type {QuarantinedData} from '../../entity/report.js'
 import {refused} from '../../errors/coded-error.js'
 import {Scrubber} from '../checkpoint/scrubber.js'
@@ -61,15 +63,16 @@ export class Maintenance {
   /** Measures the resources immediately instead of at the next interval. */
   async measure(): Promise<void> {
     this.#measuredAt = this.host.env.clock.nowMs()
-    const byRoot = new Map<string, boolean>()
-    for (const partition of this.kept.opened()) {
-      const {root} = partition.files
-      const exhausted = byRoot.get(root) ?? (await isOutOfResources(this.host, root))
-      byRoot.set(root, exhausted)
-      partition.settings.measured(exhausted)
-      if (exhausted) partition.resign('disk or memory is full')
-      else this.#takeOverIfLeaderLacksLease(partition)
-    }
+    // Each directory by itself, because one may be gone.
+    const measuring = [...groupBy(this.kept.opened(), ({files}) => files.root)].map(async ([root, partitions]) => {
+      const exhausted = await isOutOfResources(this.host, root)
+      for (const partition of partitions.filter(({stopped}) => !stopped)) {
+        partition.settings.measured(exhausted)
+        if (exhausted) partition.resign('disk or memory is full')
+        else this.#takeOverIfLeaderLacksLease(partition)
+      }
+    })
+    await Promise.all(measuring)
   }
 
   /**
