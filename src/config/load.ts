@@ -231,7 +231,7 @@ class Loader {
         key,
         line,
         text:
-          inForce === null
+          inForce === null || used?.isSecret
             ? sentence`ignored because of the dash, as in Vearch`
             : sentence`ignored because of the dash, as in Vearch; ${name} is ${inForce}`,
         hint:
@@ -270,7 +270,7 @@ function wayToWrite({note, isSecret, read}: ConfigKey<unknown>, value: unknown):
     const meant = /^(?:true|false)$/.test(bare) ? bare === 'true' : /^[\d.-]+$/.test(bare) ? Number(bare) : null
     if (meant !== null && isRight(meant)) return sentence`write ${bare} without quotes`
     const several = value.split(',').map((each) => each.trim())
-    if (isRight(several)) return sentence`write ${JSON.stringify(several)}`
+    if (isRight(several)) return sentence`write ${JSON.stringify(isSecret ? ['…'] : several)}`
   } else if (typeof value !== 'object' && isRight(String(value))) {
     return isSecret ? sentence`write it in quotes` : sentence`write "${String(value)}"`
   }

@@ -200,6 +200,14 @@ rpc_port = 70000
   test('do not repeat the value of a secret', () => {
     expect(lines(file().replace('"k"', '["hunter2"]')).join()).not.toContain('hunter2')
   })
+
+  test.each([
+    {rest: '[tracer]\nheaders = "Authorization: Bearer hunter2"'},
+    {global: 'second_signkey = "hunter2"\nsecond-signkey = "other"'},
+  ])('do not repeat a secret in the advice for %j', (more) => {
+    expect(lines(file(more))).toHaveLength(1)
+    expect(lines(file(more)).join()).not.toContain('hunter2')
+  })
 })
 
 describe('port conflicts', () => {
