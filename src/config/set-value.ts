@@ -23,7 +23,8 @@ export interface SetValue {
  */
 export function setValue(text: string, key: string, value: string, path: string): SetValue {
   requireKey(key)
-  const known = faultsOf(text, path)
+  // Faults that the file has already are tolerated, but not one of this key: another wrong value can have the same text.
+  const known = faultsOf(text, path).filter((fault) => fault.key !== key.toLowerCase())
   if (known.some((fault) => fault.key === '')) requireConfig(loadConfig(text, path))
   let refusal: ConfigFinding | undefined
   for (const literal of [value, JSON.stringify(value)]) {

@@ -90,6 +90,13 @@ describe('setValue', () => {
     const {text} = setValue(broken, 'ps.rpc_port', '8081', 'config.toml')
     expect(loadConfig(text, 'config.toml').findings.filter(({severity}) => severity === 'error')).toHaveLength(1)
   })
+
+  test('does not replace a wrong value by one with the same fault', () => {
+    const unquoted = file.replace("'secret'", '1234')
+    expect(setValue(unquoted, 'global.signkey', '5678', 'config.toml').after).toBe('"5678"')
+    const withScheme = file.replace('skip_auth = false', 'allow_hosts = ["http://a"]')
+    expect(() => setValue(withScheme, 'global.allow_hosts', '["http://b"]', 'config.toml')).toThrow('without http://')
+  })
 })
 
 test('setValue refuses a text that is not TOML and gives the reason', () => {
