@@ -64,7 +64,11 @@ export function serverConfig(config: Config, at: number): Config {
 export function processConfig(config: Config, at: number): Config {
   const {global, ps, router} = serverConfig(config, at)
   const moved = at * portStep
-  const monitored = (port: number) => (port > 0 ? port + moved : port)
+  // With the default ports, the monitoring port of the ninth process would be the first one's port for heartbeats, and so on.
+  const earlier = Array.from({length: at}, (_, other) => serverConfig(config, other).ps)
+  const taken = earlier.flatMap((other) => [other.rpc_port, other.raft_heartbeat_port, other.raft_replicate_port])
+  const nextFree = (port: number): number => (taken.includes(port) ? nextFree(port + 1) : port)
+  const monitored = (port: number) => (port > 0 ? nextFree(port + moved) : port)
   return {
     ...config,
     global: {...global, log: at === 0 ? global.log : join(global.log, `ps${at + 1}`)},
