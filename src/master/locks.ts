@@ -1,6 +1,6 @@
 import {unchanged} from '../meta/repository.js'
 import type {Call, Dependencies} from './dependencies.js'
-import {onEach} from './servers/partition-servers.js'
+import {onEach, requireValues} from './servers/partition-servers.js'
 
 /**
  * Deletes locks that have no holder: those without a lease, and those whose lease has ended. A lock that is held stays,
@@ -17,5 +17,5 @@ export async function cleanLocks({repository}: Dependencies, call: Call): Promis
     )
     return succeeded ? lock.key : null
   })
-  return outcomes.flatMap((outcome) => (outcome.ok ? (outcome.value ?? []) : []))
+  return requireValues(outcomes).filter((key) => key !== null)
 }

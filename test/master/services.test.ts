@@ -1,4 +1,4 @@
-import {afterAll, beforeAll, expect} from 'vitest'
+import {afterAll, beforeAll, expect, vi} from 'vitest'
 import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'
 import type {Partition} from '../../src/entity/partition.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -452,6 +452,16 @@ describe('the cluster', () => {
     expect(await brief('GET', '/clean_lock')).toEqual([200, 0, [dead]])
     expect(await brief('POST', '/clean_lock')).toEqual([200, 0, []])
     await store.revokeLease(held.id)
+  })
+
+  test('does not report success if a lock could not be deleted', async () => {
+    const {store} = harness.master
+    const dead = `${harness.keys.lock('dead')}/3`
+    await store.transact({then: [{type: 'put', key: dead, value: ''}]})
+    const refusing = vi.spyOn(store, 'transact').mockRejectedValue(new CodedError('META_REFUSED', 'no space'))
+    const {msg} = await call('POST', '/clean_lock').finally(() => refusing.mockRestore())
+    expect(await brief('POST', '/clean_lock')).toEqual([200, 0, [dead]])
+    expect(msg).toContain('no space')
   })
 
   test('runs a cleanup on request', async () => {
