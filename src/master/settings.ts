@@ -8,6 +8,7 @@ import {
   type SlowSearchIsolation,
 } from '../entity/cluster-config.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
+import {everyPartition} from '../entity/partition-change.js'
 import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, unchanged} from '../meta/repository.js'
@@ -122,8 +123,9 @@ export class Settings {
     return (await repository.spacesOf(db.value.id, call)).items.map(({value}) => value)
   }
 
+  /** Includes the partitions that a change is making, because they have read their settings already. */
   async #onReplicas(spaces: readonly Space[], work: (id: PartitionId, node: NodeId) => Promise<unknown>) {
-    const replicas = everyReplica(spaces.flatMap(({partitions}) => partitions))
+    const replicas = everyReplica(spaces.flatMap(everyPartition))
     const outcomes = await onEach(replicas, ({id, node}) => work(id, node))
     const failures = new Map<NodeId, CodedError>()
     for (const outcome of outcomes) {

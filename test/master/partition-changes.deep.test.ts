@@ -234,6 +234,30 @@ describe('more partitions', () => {
     expect((await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')).msg).toContain('can be cancelled')
   })
 
+  test('get the settings that change while documents are copied', async () => {
+    await withMonths()
+    const told = {config: new Set<number>(), limit: new Set<number>()}
+    for (const {behaviour} of harness.servers) {
+      behaviour.copyDocuments = async () => ({docid: 1, nextDocid: 9_000, waiting: 0, isSealed: false})
+      behaviour.setEngineConfig = async ({partitionId}) => {
+        told.config.add(partitionId)
+        return {}
+      }
+      behaviour.setResourceLimit = async ({partitionIds}) => {
+        for (const id of partitionIds) told.limit.add(id)
+        return {}
+      }
+    }
+    const asked = change({partition_num: 3})
+    await untilState('copying')
+    await harness.call('POST', '/config/d/s', {slow_search_time: 7})
+    await harness.call('POST', '/partitions/resource_limit', {resource_exhausted: true})
+    for (const {behaviour} of harness.servers) delete behaviour.copyDocuments
+    const ids = (await asked).data.partitions.map(({id}: {id: number}) => id)
+    expect([...told.config]).toEqual(expect.arrayContaining(ids))
+    expect([...told.limit]).toEqual(expect.arrayContaining(ids))
+  })
+
   test('are sealed although clients insert all the time, but not used before the last document is copied', async () => {
     await withMonths()
     let behind = 8
