@@ -173,6 +173,16 @@ describe('with three replicas on four servers', () => {
     expect(await harness.keysUnder(harness.keys.replicaChangePrefix)).toEqual([])
   })
 
+  it('replacing the partition ends the wait for its replica change', async () => {
+    const node = await nodeWithoutReplica()
+    server(node).behaviour.joinPartition = () => Promise.reject(new CodedError('TIMEOUT', '', {retryable: true}))
+    const asked = {partition_ids: [1], node_id: node, method: 0}
+    const waiting = harness.call('POST', '/partitions/change_member?timeout=15000', asked)
+    await until('the change is in progress', () => server(node).calls.includes('joinPartition'))
+    expect(await harness.call('PUT', '/dbs/d/spaces/s', {partition_num: 2})).toMatchObject({code: 0})
+    expect((await waiting).msg).toMatch(/^partition_not_exist:.*the partition was removed/)
+  })
+
   it('a failed server is removed by its id, and its record deleted', async () => {
     const [gone = 0] = await replicas()
     harness.groups.lead(partitionId(1), nodeId((await replicas())[1] ?? 0))
@@ -225,6 +235,25 @@ describe('with three replicas on four servers', () => {
     expect(await harness.call('POST', '/partitions/transfer_leader?timeout=600000', request)).toMatchObject(answer)
     expect(attempts).toBe(Math.min(abandoned + 1, 3))
   })
+})
+
+it('a change that is done stays so for a request that still waits for others, although a later one replaces it', async () => {
+  await start(3, {partition_num: 2, replica_num: 1})
+  onTestFinished(() => harness.stop())
+  const {behaviour, partitions} = server(3)
+  behaviour.joinPartition = async ({partitionId}) => {
+    if (partitionId === 2) throw new CodedError('TIMEOUT', '', {retryable: true})
+    partitions.add(partitionId)
+    return {}
+  }
+  const change = (partition_ids: number[], method: number) =>
+    harness.call('POST', '/partitions/change_member?timeout=30000', {partition_ids, node_id: 3, method})
+  const both = change([1, 2], 0)
+  const {replicaChanges} = harness.master.master.dependencies.view
+  await until('the first is done', () => replicaChanges.get(partitionId(1))?.state === 'done')
+  expect(await change([1], 1)).toMatchObject({code: 0})
+  delete behaviour.joinPartition
+  expect(await both).toMatchObject({code: 0})
 })
 
 it('a server that has failed for too long is replaced automatically', async () => {

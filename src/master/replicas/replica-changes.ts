@@ -69,16 +69,19 @@ export class ReplicaChanges {
    */
   async whenEnded(changes: readonly ReplicaChange[], {signal, remainingMs}: Call): Promise<readonly ReplicaChange[]> {
     const {view, clock} = this.dependencies
-    const now = () => changes.map((change) => this.#withProgress(change))
-    const waiting = () => now().filter(isUnderWay)
+    let latest = changes
+    const waiting = () => {
+      // The end of a change is kept here, because the next change of its partition replaces the record.
+      latest = latest.map((change) => (isUnderWay(change) ? this.#withProgress(change) : change))
+      return latest.filter(isUnderWay)
+    }
     const areOver = () => (waiting().length > 0 ? undefined : true)
     const timeoutMs = Math.max(0, remainingMs() - answerMs)
     await waitForView({view, clock}, areOver, {timeoutMs, signal}).catch(() => {})
     const [late] = waiting()
     if (late !== undefined) throw stillUnderWay(late, waiting().length)
-    const ended = now()
-    for (const change of ended) if (change.state !== 'done') throw failureOf(change)
-    return ended
+    for (const change of latest) if (change.state !== 'done') throw failureOf(change)
+    return latest
   }
 
   /**
@@ -149,16 +152,17 @@ export class ReplicaChanges {
     )
   }
 
-  /** The view may not have the change yet, and the change is deleted together with its space. */
+  /** The view may not have the change yet, and the change is deleted together with its partition. */
   #withProgress(change: ReplicaChange): ReplicaChange {
     const {view} = this.dependencies
     const seen = view.replicaChanges.get(change.partition_id)
     if (seen !== undefined && seen.id > change.id)
       return {...change, ...cancelled('CANCELED', 'replaced by a later change')}
     if (seen !== undefined && seen.id === change.id) return seen
-    return view.spaces.has(change.space_id)
-      ? change
-      : {...change, ...cancelled('SPACE_NOT_EXIST', 'the space was deleted')}
+    const space = view.spaces.get(change.space_id)
+    if (space === undefined) return {...change, ...cancelled('SPACE_NOT_EXIST', 'the space was deleted')}
+    if (space.partitions.some(({id}) => id === change.partition_id)) return change
+    return {...change, ...cancelled('PARTITION_NOT_EXIST', 'the partition was removed')}
   }
 
   async #check(wanted: WantedChange, call: Call): Promise<void> {
