@@ -3,11 +3,12 @@
  * once.
  */
 import {once} from 'node:events'
-import {afterAll, beforeAll, beforeEach, expect, onTestFinished} from 'vitest'
+import {afterAll, beforeAll, beforeEach, expect, onTestFinished, vi} from 'vitest'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {ReplicaChange} from '../../src/entity/replica-change.js'
 import {platformSignalOf} from '../../src/env/tasks/stop.js'
 import {CodedError} from '../../src/errors/coded-error.js'
+import {putRecord} from '../../src/meta/repository.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
 import {describe, it} from '../harness/with-etcd.js'
@@ -254,6 +255,20 @@ it('a change that is done stays so for a request that still waits for others, al
   expect(await change([1], 1)).toMatchObject({code: 0})
   delete behaviour.joinPartition
   expect(await both).toMatchObject({code: 0})
+})
+
+it('a server or a space with more partitions than one request may list is changed in batches', async () => {
+  await start(2, {partition_num: 1, replica_num: 1})
+  onTestFinished(() => harness.stop())
+  const {master, store} = harness.master
+  const [space] = master.dependencies.view.spaces.values()
+  if (space === undefined) throw new Error('there is no space')
+  const partitions = Array.from({length: 1_025}, (_, at) => ({...space.partitions[0], id: at + 1, replicas: [1]}))
+  await store.transact({then: [putRecord(harness.keys.space(space.db_id, space.id), {...space, partitions})]})
+  const begin = vi.spyOn(master.replicaChanges, 'begin').mockResolvedValue([])
+  await harness.call('POST', '/meta/remove_server', {fail_node_id: 1})
+  await harness.call('POST', '/schedule/change_replicas', {db_name: 'd', space_name: 's', method: 0})
+  expect(begin.mock.calls.map(([wanted]) => wanted.length)).toEqual([1_024, 1, 1_024, 1])
 })
 
 it('a server that has failed for too long is replaced automatically', async () => {

@@ -7,7 +7,7 @@
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
 import {withoutUndefined} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
-import {type ChangeReason, cancelledOnRequest, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
+import {cancelledOnRequest, isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import {identityOf, type Space} from '../../entity/space.js'
 import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {type ErrorName, errorCodes, errorNameOf} from '../../errors/codes.js'
@@ -31,6 +31,8 @@ const transferAttemptsMax = 3
 /** The name of the leader-elected task that carries out replica changes. */
 export const replicaChangesTask = 'replica_changes'
 
+type Purpose = Pick<ReplicaChange, 'reason' | 'replica_num'>
+
 export interface ChangeList {
   readonly count: number
   /** The master that carries out the changes; null while no master has the task. */
@@ -44,16 +46,18 @@ export class ReplicaChanges {
     private readonly antiAffinity: AntiAffinity,
   ) {}
 
+  /** Begins and awaits the changes in batches, because a server or a space may have more partitions than `begin` takes. */
+  async carryOut(wanted: readonly WantedChange[], more: Purpose, call: Call): Promise<void> {
+    for (let from = 0; from < wanted.length; from += partitionsMax)
+      await this.whenEnded(await this.begin(wanted.slice(from, from + partitionsMax), more, call), call)
+  }
+
   /**
    * Begins all changes, or none if the check of one fails. Errors: PARTITION_NOT_EXIST, PARAM_ERROR,
    * PARTITION_SERVER_NOT_EXIST, PARTITION_NO_LEADER, GUARD_FAILED. All of them are rejected, unless the store does not
    * know the outcome of a write.
    */
-  async begin(
-    wanted: readonly WantedChange[],
-    more: {readonly reason: ChangeReason; readonly replica_num?: number},
-    call: Call,
-  ): Promise<readonly ReplicaChange[]> {
+  async begin(wanted: readonly WantedChange[], more: Purpose, call: Call): Promise<readonly ReplicaChange[]> {
     if (wanted.length > partitionsMax)
       throw paramError(`partitions:[${wanted.length}] should not exceed ${partitionsMax}`)
     if (new Set(wanted.map(({partition}) => partition)).size < wanted.length)
@@ -191,7 +195,7 @@ export class ReplicaChanges {
   /** The write is a compare-and-swap on the partition's records, so only one of two concurrent changes begins. */
   #begin(
     {partition: id, add, remove, bytesPerSecond}: WantedChange,
-    {reason, replica_num}: {readonly reason: ChangeReason; readonly replica_num?: number},
+    {reason, replica_num}: Purpose,
     call: Call,
   ): Promise<ReplicaChange> {
     const {repository, clock, log} = this.dependencies

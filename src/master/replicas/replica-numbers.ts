@@ -31,8 +31,7 @@ export class ReplicaNumbers {
     const goal = space.replica_num + by
     if (goal < 1) throw refused(`space:[${spaceName}] has only one replica left; to remove it, delete the space`)
     const wanted = by === 1 ? this.#additions(space, db.value, goal) : this.#removals(space, goal)
-    const begun = await this.changes.begin(wanted, {reason: 'change_replicas', replica_num: goal}, call)
-    await this.changes.whenEnded(begun, call)
+    await this.changes.carryOut(wanted, {reason: 'change_replicas', replica_num: goal}, call)
     await this.#recordNumber(space, goal, call)
   }
 

@@ -73,7 +73,7 @@ export class ServerRecovery {
       const detail = `partition:[${partition.id}] already has a replica on node:[${add}], and no other server can take one; start more servers`
       throw new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', detail, {retryable: true})
     })
-    await this.#carryOut(wanted, 'recover_server', call)
+    await this.changes.carryOut(wanted, {reason: 'recover_server'}, call)
     await this.#forgetFailed(lost.name, call)
   }
 
@@ -87,7 +87,7 @@ export class ServerRecovery {
       partition: partition.id,
       remove: leaving.name,
     }))
-    await this.#carryOut(wanted, 'remove_server', call)
+    await this.changes.carryOut(wanted, {reason: 'remove_server'}, call)
     if (view.failServers.has(leaving.name))
       await this.failServers.delete(leaving.name, call).catch(tolerating('PARTITION_SERVER_NOT_EXIST', null))
     return leaving
@@ -139,10 +139,6 @@ export class ServerRecovery {
         }
       }
     }
-  }
-
-  async #carryOut(wanted: readonly WantedChange[], reason: 'recover_server' | 'remove_server', call: Call) {
-    await this.changes.whenEnded(await this.changes.begin(wanted, {reason}, call), call)
   }
 
   #failed(): Server[] {
