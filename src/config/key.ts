@@ -1,6 +1,8 @@
 /**
  * What one key of the configuration file may hold. Each row of `schema.ts` is one of these.
  */
+import {collectorUrl} from './collector-url.js'
+
 export type RoleName = 'master' | 'ps' | 'router'
 
 /** What a written value comes to. */
@@ -44,7 +46,9 @@ export function textKey(basics: Basics<string>, bounds: {readonly pattern?: RegE
 
 /** An address whose user and password nothing uses. They are replaced by `***`, so that no output has them. */
 export function addressKey(basics: Basics<string>): ConfigKey<string> {
-  const hidden = (address: string) => address.replace(/^(\w+:\/\/)?[^/]*@/, '$1***@')
+  // An @ after a slash belongs to the path, unless that gives no valid address: then the slash is in the password.
+  const hidden = (address: string) =>
+    address.replace(collectorUrl(address) === null ? /^(\w+:\/\/)?.*@/ : /^(\w+:\/\/)?[^/]*@/, '$1***@')
   return key(basics, 'a string', '', (value) => (typeof value === 'string' ? {value: hidden(value)} : null))
 }
 

@@ -210,6 +210,13 @@ rpc_port = 70000
   })
 })
 
+test.each([
+  ['https://user:pass/word@collector:4318/v1', 'https://***@collector:4318/v1'],
+  ['https://collector:4318/team@shop', 'https://collector:4318/team@shop'],
+])('tracer.host %s is kept as %s', (host, kept) => {
+  expect(loadConfig(file({rest: `[tracer]\nhost = "${host}"`}), 'f').config?.tracer?.host).toBe(kept)
+})
+
 describe('port conflicts', () => {
   test.each([
     [
