@@ -335,3 +335,12 @@ test('an account that may only use documents can import', async () => {
   expect(await documentsOf('own', ['b'])).toMatchObject([{v: [3, 4]}])
   expect((await asApp('absent')).body.error?.message).toMatch(/absent.*not_exist/)
 })
+
+test('a key of JSON that first occurs late in the file goes to its field', async () => {
+  await writeFile(path('first.jsonl'), '{"id":"a","title":"a lamp","unit_price":1,"note":"x"}')
+  await importing(path('first.jsonl'), '--into', 'shop/late', '--create')
+  const early = `{"title":"${'a chair '.repeat(50)}"}\n`.repeat(4_000)
+  await writeFile(path('late.jsonl'), `${early}{"id":"z","title":"a bed","Unit price":5,"note":"y","other":1}`)
+  const {code} = await importing(path('late.jsonl'), '--into', 'shop/late', '--skip', 'note,*')
+  expect([code, await documentsOf('late', ['z'])]).toEqual([0, [{_id: 'z', title: 'a bed', unit_price: 5, note: null}]])
+})

@@ -56,17 +56,26 @@ export function matchColumns(
   }
   if (new Set([...uses.values()].map((use) => ('field' in use ? use.field : use.type))).size < map.size)
     throw misuse(sentence`--map gives a column two fields, or the ids two columns`)
-  const names = fieldNames(columns)
-  for (const name of ['_id', ...fields.keys()]) {
-    if (taken.has(name)) continue
-    const use = useOf(name, fields)
-    const free = kept.filter((column) => !uses.has(column))
-    const proposed = columns[names.indexOf(name)] ?? ''
-    const column = proposed !== '' && free.includes(proposed) ? proposed : columnFor(name, free, fields)
-    if (use !== null && column !== null) assign(uses, column, use, kept)
+  const matchByName = (offered: readonly string[]) => {
+    const names = fieldNames(offered)
+    const wanted = offered.filter((column) => !skip.includes(column))
+    for (const name of ['_id', ...fields.keys()].filter((name) => !taken.has(name))) {
+      const use = useOf(name, fields)
+      const free = wanted.filter((column) => !uses.has(column))
+      const proposed = offered[names.indexOf(name)] ?? ''
+      const column = proposed !== '' && free.includes(proposed) ? proposed : columnFor(name, free, fields)
+      if (use === null || column === null) continue
+      assign(uses, column, use, wanted)
+      taken.add(name)
+    }
   }
+  matchByName(columns)
   const isSkipped = (column: string) => column === '' || skip.includes(column) || skip.includes('*')
-  const match: ColumnMatch = (column) => uses.get(column) ?? (isSkipped(column) ? {type: 'skip'} : null)
+  const match: ColumnMatch = (column) => {
+    // JSON gets further columns while it is read.
+    if (!uses.has(column) && !columns.includes(column)) matchByName([column])
+    return uses.get(column) ?? (isSkipped(column) ? {type: 'skip'} : null)
+  }
   const unknown = columns.filter((column) => match(column) === null)
   if (unknown.length > 0) throw unknownColumns(schema, unknown, [...uses.values()])
   return match
