@@ -1,3 +1,4 @@
+import {resolve} from 'node:path'
 import {setFlagsFromString} from 'node:v8'
 import {counted} from '../../src/admin/messages/message.js'
 import {proposal} from '../../src/admin/session/changes/proposal.js'
@@ -137,7 +138,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
 
   async run() {
     refuseFlags(this.typedFlags, ['filter'])
-    const files = this.argvWords
+    // A file has one state to resume from, however often it is named.
+    const files = [...new Map(this.argvWords.map((path) => [path === '-' ? path : resolve(path), path])).values()]
     const into = this.#into(files)
     if (files.includes('-')) this.#checkInput()
     // Rows are garbage as soon as they are sent. By default, the heap grows to several times their size before it is cleared.

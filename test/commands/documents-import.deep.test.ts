@@ -344,3 +344,15 @@ test('a key of JSON that first occurs late in the file goes to its field', async
   const {code} = await importing(path('late.jsonl'), '--into', 'shop/late', '--skip', 'note,*')
   expect([code, await documentsOf('late', ['z'])]).toEqual([0, [{_id: 'z', title: 'a bed', unit_price: 5, note: null}]])
 })
+
+test('a file that is named twice is imported once', async () => {
+  await writeFile(path('twice.csv'), 'title,price\na red lamp,1\n')
+  const {code, body} = await importing(
+    path('twice.csv'),
+    `${directory}/./twice.csv`,
+    '--into',
+    'shop/twice',
+    '--create',
+  )
+  expect([code, body.data]).toMatchObject([0, [{rows: 1, written: 1}]])
+})
