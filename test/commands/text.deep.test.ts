@@ -124,6 +124,20 @@ test('the rows of a table get the vectors of their texts, the last row of an id 
   expect(stored.data?.map(({title_vector: vector}) => Array.isArray(vector))).toEqual([true, false])
 })
 
+test('rows that each set a part of a document leave it the vector of its whole text', async () => {
+  const rows = [
+    {id: 'a', title: 'a cat', body: 'sleeps'},
+    {id: 'b', title: 'a red'},
+    {id: 'a', price: 5},
+    {id: 'b', body: 'car'},
+  ]
+  await write({'parts.jsonl': rows.map((row) => JSON.stringify(row)).join('\n')})
+  expect((await importing('parts.jsonl', 'parts', '--create', ...embed('title,body'))).code).toBe(0)
+  const {body} = await runJson(words('get', 't/parts', 'a', 'b', '--vectors'))
+  expect.soft(body.data?.map(({body_vector: vector}) => Array.isArray(vector))).toEqual([true, true])
+  expect(embedded()).toContain('a red\ncar')
+})
+
 test('an import that the endpoint ends is resumed with the same model only', async () => {
   await write({'pets.csv': ['title', ...Array.from({length: 200}, (_, at) => `cat ${at}`)].join('\n')})
   const vectors = (count: number) => ({status: 200, body: {data: Array(count).fill({embedding: [1, 0, 0]})}})

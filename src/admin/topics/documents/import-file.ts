@@ -85,11 +85,12 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   setMaxListeners(listenersMax, signal)
   const onWait = (reason: string) => watcher.onWait(reason)
   const calls = await UpsertCalls.open(session, {db, space, routers, window, onWait})
+  const upserts = new OrderedUpserts({upsert: (round) => job.embedding?.upsert(round, calls) ?? calls.upsert(round)})
   const vectors = options.vectors === null ? null : await openVectorFeed(env, options.vectors.path)
   // The ids of documents without one must be the same after kill -9.
   await ledger.save()
   try {
-    await importRows({...job, ledger, build, vectors, upserts: new OrderedUpserts(calls), window}, signal)
+    await importRows({...job, ledger, build, vectors, upserts, window}, signal)
     await ledger.save()
   } catch (thrown) {
     await window.settled()
@@ -189,10 +190,9 @@ async function importRows(run: ImportRun, signal: AbortSignal): Promise<void> {
 
 /** Returns the state of the ledger afterwards. */
 async function sendBatch(run: ImportRun, batch: Batch): Promise<ImportState> {
-  const {upserts, ledger, file, watcher, schema, embedding} = run
+  const {upserts, ledger, file, watcher, schema} = run
   const {source, path} = file
-  const {documents, refused: unembedded} = (await embedding?.complete(batch.documents)) ?? {...batch, refused: []}
-  const answered = [...unembedded, ...(await upserts.upsert(documents))]
+  const answered = await upserts.upsert(batch.documents)
   const refused = [
     ...batch.faults,
     ...answered.map(({document: {place, json}, reason}): RefusedRow => {
@@ -200,7 +200,7 @@ async function sendBatch(run: ImportRun, batch: Batch): Promise<ImportState> {
     }),
   ]
   const unwritten = new Set(answered.map(({document}) => document))
-  const keys = documents.filter((document) => !unwritten.has(document)).map(({key}) => key)
+  const keys = batch.documents.filter((document) => !unwritten.has(document)).map(({key}) => key)
   await ledger.finish(batch.number, {keys, refused})
   for (const row of refused) watcher.onRefused(row, path, source.hasLines)
   const {state} = ledger

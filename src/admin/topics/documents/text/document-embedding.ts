@@ -10,7 +10,7 @@ import type {DocumentField, DocumentSchema, EmbeddingSpec} from '../document-sch
 import {patiently} from '../patiently.js'
 import {type DocumentRecord, getDocuments} from '../read-documents.js'
 import type {ProposedField} from '../space-proposal.js'
-import type {RefusedDocument} from '../upsert-calls.js'
+import type {RefusedDocument, UpsertCalls} from '../upsert-calls.js'
 import {vectorArray} from '../vector-writer.js'
 import {type EmbeddedText, Embedder} from './embedder.js'
 import {endpointUrl} from './endpoint-model.js'
@@ -79,11 +79,6 @@ export function embeddedFields({fields}: DocumentSchema): EmbeddedField[] {
   return fields.filter((field): field is EmbeddedField => field.embedding !== undefined)
 }
 
-interface CompletedBatch {
-  readonly documents: readonly BuiltDocument[]
-  readonly refused: readonly RefusedDocument[]
-}
-
 export class DocumentEmbedding {
   /** Texts that went to a model, those of them that it cut, and documents without a text. */
   readonly counts = {embedded: 0, cut: 0, empty: 0}
@@ -111,16 +106,19 @@ export class DocumentEmbedding {
   }
 
   /**
-   * The documents with their vectors, and those whose text a model refused. Calls end in their order, so that the last row with an id
-   * wins, and after a failure all later ones fail too. Errors: those of models and routers.
+   * Writes the documents with their vectors, and returns those that a model or the cluster refused. The text of a document includes
+   * its stored fields, so no id may occur twice, and earlier rows with these ids must have been written. The models get one call
+   * after the other, and after a failure all later ones fail too. Errors: those of models and routers.
    */
-  complete(documents: readonly BuiltDocument[]): Promise<CompletedBatch> {
-    const work = this.#last.then(() => this.#complete(documents))
+  async upsert(given: readonly BuiltDocument[], calls: UpsertCalls): Promise<RefusedDocument[]> {
+    const work = this.#last.then(() => this.#complete(given))
     this.#last = work
-    return work
+    const {documents, refused} = await work
+    const all = [...refused, ...(await calls.upsert(documents))]
+    return all.map(({document, reason}) => ({document: given.find(({id}) => id === document.id) ?? document, reason}))
   }
 
-  async #complete(given: readonly BuiltDocument[]): Promise<CompletedBatch> {
+  async #complete(given: readonly BuiltDocument[]) {
     let documents = [...given]
     const refused: RefusedDocument[] = []
     for (const [field, embedder] of this.#embedders) {
@@ -136,11 +134,7 @@ export class DocumentEmbedding {
         if (result === undefined) this.counts.empty++
         const key = JSON.stringify(field.name)
         const vector = result === undefined ? 'null' : vectorArray(result.vector, field.dimension)
-        return {
-          ...document,
-          fields: `${document.fields}${key}`,
-          json: `${document.json.slice(0, -1)},${key}:${vector}}`,
-        }
+        return {...document, json: `${document.json.slice(0, -1)},${key}:${vector}}`}
       })
     }
     return {documents, refused}
