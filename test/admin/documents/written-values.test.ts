@@ -26,6 +26,10 @@ test.each([
   ['1,23,4', '.', null],
   ['0,750', '.', null],
   ['12 %', '.', null],
+  ['5€50', '.', null],
+  ['$5 $10', '.', null],
+  ['10⁶', '.', null],
+  ['5 €', '.', '5'],
   ['about 5', '.', null],
   ['', '.', null],
 ] as const)('the number %j with the decimal sign %s is %s', (text, decimal, number) => {

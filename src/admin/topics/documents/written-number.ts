@@ -41,11 +41,12 @@ export function writtenNumber(written: string, decimal: DecimalSign): string | n
   return `${sign === '-' ? '-' : ''}${digits}${fraction === '' ? '' : `.${fraction}`}${exponent}`
 }
 
-/** Without spaces and apostrophes between groups, without a currency sign, and with plain digits and signs. */
+/** Without spaces and apostrophes between groups, without a currency sign at either end, and with plain digits and signs. */
 function bare(written: string): string {
-  if (written.length > charactersMax) return written
+  // NFKC would turn 10⁶ into 106.
+  if (written.length > charactersMax || /\p{No}/u.test(written)) return written
   return written
     .normalize('NFKC')
-    .replace(/(?<=^\D*\d{1,3}(?:[\s'’_]\d{3})*)[\s'’_](?=\d{3}(?!\d))|(?<!\d\s*)\s|\s(?!\s*\d)|\p{Sc}/gu, '')
+    .replace(/(?<=^\D*\d{1,3}(?:[\s'’_]\d{3})*)[\s'’_](?=\d{3}(?!\d))|(?<!\d\s*)[\s\p{Sc}]|[\s\p{Sc}](?!\s*\d)/gu, '')
     .replace(/^[−–]/u, '-')
 }
