@@ -48,6 +48,20 @@ test('a router that has hung gets no batch for five minutes', async () => {
   expect(hangs).toBe(2)
 })
 
+test('the minute for a failing cluster does not include the wait for the input', async () => {
+  let nowMs = 0
+  let answers: object[] = [{code: 8, msg: 'canceled:the server is stopping'}, taken]
+  const router = await routerThat((response) => {
+    nowMs += 1_000
+    response.end(JSON.stringify(answers.shift() ?? {}))
+  })
+  const upsert = upsertsAt([router], () => nowMs)
+  nowMs += 120_000
+  expect(await upsert()).toEqual([])
+  answers = Array(100).fill({code: 8, msg: 'canceled:the server is stopping'})
+  await expect(upsert()).rejects.toMatchObject({errorName: 'SERVICE_UNAVAILABLE'})
+})
+
 test.each([
   ['a router', (msg: string) => ({code: 8, msg})],
   ['a partition server', (msg: string) => ({code: 0, data: {document_ids: [{_id: 'a', code: 404, msg}]}})],

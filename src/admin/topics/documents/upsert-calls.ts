@@ -55,13 +55,12 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
   readonly #head: string
   readonly #avoidedUntilMs = new Map<string, number>()
   #turn = 0
-  #takenAtMs: number
+  #takenAtMs = Number.NEGATIVE_INFINITY
 
   constructor(private readonly options: UpsertCallsOptions) {
-    const {user, password, db, space, clock} = options
+    const {user, password, db, space} = options
     this.#headers = {authorization: basicAuth(user, password), 'content-type': 'application/json'}
     this.#head = `{"db_name":${JSON.stringify(db)},"space_name":${JSON.stringify(space)},"documents":[`
-    this.#takenAtMs = clock.nowMs()
   }
 
   /** With the account, the certificates, the signal and the clock of the session. */
@@ -75,13 +74,14 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
 
   /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND, CANCELED. */
   async upsert(documents: readonly D[]): Promise<RefusedDocument<D>[]> {
+    const beganAtMs = this.options.clock.nowMs()
     let left = documents
     const refused: RefusedDocument<D>[] = []
     for (let pause = backoffMs.first; left.length > 0; pause = Math.min(pause * 2, backoffMs.max)) {
       const answer = await this.#send(left)
       if (answer.type === 'refused') return [...refused, ...(await this.#bisect(left, answer.reason))]
       if (answer.type === 'delayed') {
-        await this.#wait(pause, answer.reason)
+        await this.#wait(pause, answer.reason, beganAtMs)
         continue
       }
       const faults = left.flatMap((document) => itemFault(document, answer.itemById.get(document.id)) ?? [])
@@ -90,7 +90,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
       if (delayed.length < left.length) this.#takenAtMs = this.options.clock.nowMs()
       left = delayed.map(({document}) => document)
       const last = delayed.at(-1)
-      if (last !== undefined) await this.#wait(pause, last.reason)
+      if (last !== undefined) await this.#wait(pause, last.reason, beganAtMs)
     }
     return refused
   }
@@ -101,11 +101,12 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     return [...(await this.upsert(documents.slice(0, middle))), ...(await this.upsert(documents.slice(middle)))]
   }
 
-  async #wait(ms: number, reason: string): Promise<void> {
+  /** The time before `beganAtMs` does not count: a pipe or a model may have had no documents for long. */
+  async #wait(ms: number, reason: string, beganAtMs: number): Promise<void> {
     const {clock, signal, window, onWait} = this.options
     if (reason.includes(killedByOperator)) throw new CodedError('CANCELED', reason.replace(/^canceled:/, ''))
     window.slowDown()
-    if (clock.nowMs() - this.#takenAtMs > patienceMs) {
+    if (clock.nowMs() - Math.max(this.#takenAtMs, beganAtMs) > patienceMs) {
       throw new CodedError(
         'SERVICE_UNAVAILABLE',
         sentence`the cluster has taken no documents for ${patienceMs / 1_000} s: ${reason}`,
