@@ -5,8 +5,11 @@
 import {cp, mkdtemp, rename, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest'
+import {NodeProcess} from '../harness/cluster.js'
+import {freeBase} from '../harness/etcd.js'
 import {runCli} from '../harness/run-cli.js'
+import {until} from '../harness/until.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
 
 let directory: string
@@ -23,6 +26,30 @@ beforeAll(async () => {
 afterAll(async () => {
   await cluster?.process.end('SIGKILL')
   await rm(directory, {recursive: true, force: true, maxRetries: 5})
+})
+
+/** Starts two more partition servers with one command. */
+async function startServers(flag: '--ps' | '--processes'): Promise<void> {
+  const base = await freeBase(20)
+  const ports = ['rpc', 'raft-heartbeat', 'raft-replicate'].flatMap((name, at) => [`--${name}-port`, `${base + at}`])
+  const place = ['--conf', cluster.conf, '--data-dir', join(directory, flag.slice(2))]
+  const servers = new NodeProcess('servers', ['ps', flag, '2', ...place, ...ports], {})
+  onTestFinished(async () => void (await servers.end('SIGTERM')))
+  servers.start()
+  await until('they are ready', () => /^READY/m.test(servers.output), 60_000)
+}
+
+describe('several servers of one command', () => {
+  test('node stop ID names and guards all servers of the process', async () => {
+    await startServers('--ps')
+    const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
+    await cluster.ask('POST', '/dbs/db')
+    await cluster.ask('POST', '/dbs/db/spaces', {name: 'items', partition_num: 1, replica_num: 3, fields})
+    onTestFinished(async () => void (await cluster.ask('DELETE', '/dbs/db/spaces/items')))
+    expect((await run('health', '--wait', 'ok')).code).toBe(0)
+    const {code, stderr} = await run('node', 'stop', '2', '-y')
+    expect([code, stderr]).toEqual([6, expect.stringContaining('--force=quorum')])
+  })
 })
 
 describe('node stop', () => {

@@ -21,6 +21,7 @@ import type {Session} from '../../session/session.js'
 import {readText} from '../../session/text-file.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {readDataDirectories} from '../../snapshot/disk-reading.js'
+import {clusterProcesses} from '../restart/cluster-processes.js'
 import {rolesInLogName} from './log-name.js'
 import {processOf, resolveNode} from './operate-node.js'
 
@@ -133,9 +134,11 @@ export async function remoteNode(session: Session, id: NodeId, snapshot: Cluster
   const {address, nodes} = await resolveNode(session, id)
   const {pid, roles} = await nodes.demand(address, 'processFacts', {})
   const place = `${address.host}:${address.port}`
-  const step = {step: `stop node ${id}, process ${pid} at ${place}`, subject: `node ${id}`}
-  const objections = [...stopObjections(snapshot, [id]), ...roleObjections(roles)]
-  return {nodes: [id], pid, place, address, plan: proposal('node stop', [step], {objections})}
+  // With `--ps`, other servers end with the process.
+  const all = clusterProcesses(snapshot).find((one) => one.nodes.includes(id))?.nodes ?? [id]
+  const step = {step: `stop node ${all.join(', node ')}, process ${pid} at ${place}`, subject: `node ${id}`}
+  const objections = [...stopObjections(snapshot, all), ...roleObjections(roles)]
+  return {nodes: all, pid, place, address, plan: proposal('node stop', [step], {objections})}
 }
 
 /** Objects if other roles run in the process, because they would stop as well. */
