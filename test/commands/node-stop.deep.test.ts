@@ -50,6 +50,12 @@ describe('several servers of one command', () => {
     const {code, stderr} = await run('node', 'stop', '2', '-y')
     expect([code, stderr]).toEqual([6, expect.stringContaining('--force=quorum')])
   })
+
+  test('node restart refuses one of several processes, which it cannot start alone', async () => {
+    await startServers('--processes')
+    const {code, stderr} = await run('node', 'restart', '5', '-y')
+    expect([code, stderr]).toEqual([6, expect.stringContaining('node restart --all')])
+  })
 })
 
 describe('node stop', () => {

@@ -4,6 +4,7 @@
  * moves as rarely as possible.
  */
 
+import {availableParallelism} from 'node:os'
 import {resolve} from 'node:path'
 import {requireConfig} from '../../../config/loaded.js'
 import {type NodeId, nodeId} from '../../../entity/ids.js'
@@ -138,6 +139,12 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
       sentence`process ${running.pid} cannot be restarted: ${shared.reason}`,
       sentence`this command starts only the partition server again; stop the process and start all of its roles`,
     )
+  }
+  // The words would start all of the processes, and fail at the ports of those that still run.
+  const count = words.find((_, at) => words[at - 1] === '--processes')
+  if ((count === 'auto' ? availableParallelism() : Number(count)) > 1) {
+    const detail = sentence`process ${running.pid} is one of --processes, and cannot be started alone`
+    throw refused(detail, 'vearchctl node restart --all')
   }
   const [node, ...others] = running.nodes
   const server = node === undefined ? undefined : snapshot.metadata.servers.get(node)?.value
