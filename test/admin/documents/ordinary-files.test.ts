@@ -368,3 +368,10 @@ test('a short row gets no elements of a vector from the row before it', async ()
   const documents = await documentsOf('short.csv', text)
   expect(documents).toMatchObject([{_id: 'a'}, {_id: 'b'}, expect.stringContaining('element 2 is null')])
 })
+
+test('the hint quotes a column with an apostrophe for the shell', async () => {
+  const fields = [{name: 'title', type: 'string'}]
+  await expect(imported('owners.csv', "id,title,owner's name\n1,a lamp,Ann\n", {fields})).rejects.toMatchObject({
+    hint: `to leave them out: --skip 'owner'\\''s name'`,
+  })
+})

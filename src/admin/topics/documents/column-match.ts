@@ -6,6 +6,7 @@
 import {FieldType} from '../../../entity/field.js'
 import {isObject, ownField} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
+import {shellWord} from '../../../entity/shell-word.js'
 import {type CodedError, misuse} from '../../../errors/coded-error.js'
 import type {FileFormat, Row} from '../../../formats/row-source.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
@@ -101,15 +102,11 @@ function unknownColumns({db, space, fields}: DocumentSchema, unknown: string[], 
   const missing = uses.some(({type}) => type === 'id') ? fields.find(({name}) => !used.has(name))?.name : 'id'
   const [first = ''] = unknown
   const names = unknown.length > shownMax ? `${unknown.slice(0, shownMax).join(', ')} …` : unknown.join(', ')
-  const skip = sentence`to leave them out: --skip ${unknown.length > shownMax ? "'*'" : unknown.map(quoted).join(',')}`
+  const skip = sentence`to leave them out: --skip ${unknown.length > shownMax ? "'*'" : unknown.map(shellWord).join(',')}`
   return misuse(
     sentence`columns that are no fields of ${`${db}/${space}`}: ${names}`,
-    missing === undefined ? skip : sentence`to name their fields: --map ${`${missing}=${quoted(first)}`}; ${skip}`,
+    missing === undefined ? skip : sentence`to name their fields: --map ${`${missing}=${shellWord(first)}`}; ${skip}`,
   )
-}
-
-function quoted(name: string): string {
-  return /^[\w.-]+$/.test(name) ? name : `'${name}'`
 }
 
 function useOf(name: string, fields: ReadonlyMap<string, DocumentField>): ColumnUse | null {
