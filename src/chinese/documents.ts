@@ -87,6 +87,9 @@ export const documentsChinese = {
   'write it again without encryption': '请重新写入该文件，不要加密',
   'it has a text that is not UTF-8': '其中有不是 UTF-8 的文本',
   'leave out --resume': '请去掉 --resume',
+  'rows without an id that the space has already would be doubled, so delete them or the space first':
+    '空间中已有的无 id 的行会重复，请先删除它们或该空间',
+  'some later rows may have been written too': '之后的一些行也可能已经写入',
   'line {}: {} {} can be read in two ways': '第 {0} 行：{1} {2} 有两种读法',
   'name it with --format: {}': '用 --format 指定：{0}',
   'name its encoding, which is probably this: --encoding {}': '请指定其编码，很可能是：--encoding {0}',

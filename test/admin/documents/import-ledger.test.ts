@@ -55,6 +55,10 @@ test('a file that was modified is not resumed, and begins again with the same id
   expect(await resume(again)).toMatchObject({rows: 0, idPrefix: ledger.state.idPrefix})
   const ofOtherSheet = await resume({...again, reading: {...plainReading, sheet: 'B'}})
   expect(ofOtherSheet.idPrefix).not.toBe(ledger.state.idPrefix)
+  await expect(resume()).rejects.toMatchObject({hint: expect.not.stringContaining('doubled')})
+  const doubling = {hint: expect.stringContaining('would be doubled')}
+  for (const isResumed of [true, false])
+    await expect(resume({resume: isResumed, reading: {...plainReading, sheet: 'B'}})).rejects.toMatchObject(doubling)
 })
 
 test('refused rows of a file in a read-only folder are kept with the state', async () => {

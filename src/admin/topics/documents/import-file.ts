@@ -237,7 +237,8 @@ function interrupted(thrown: unknown, {rows, refused}: ImportState, isFile: bool
   const done = sentence`of the first ${rows} rows, ${rows - refused} were imported and ${refused} refused`
   const resume = sentence`${rows} rows are done; to continue, run the same command with --resume`
   const own = said.hint === undefined || (isFile && passingErrors.has(errorName)) ? [] : [said.hint]
-  const hint = joined(isFile && !['USAGE', 'NOT_FOUND'].includes(errorName) ? [...own, resume] : [done, ...own], '; ')
+  const cutOff = isFile ? [...own, resume] : [done, sentence`some later rows may have been written too`, ...own]
+  const hint = joined(['USAGE', 'NOT_FOUND'].includes(errorName) ? [done, ...own] : cutOff, '; ')
   return new CodedError(errorName, said.detail, {cause: thrown, hint})
 }
 

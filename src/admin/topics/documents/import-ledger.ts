@@ -9,7 +9,7 @@ import {createHash} from 'node:crypto'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {isObject, stringifyJson} from '../../../entity/json.js'
-import {sentence} from '../../../entity/sentence.js'
+import {joined, sentence, type Text} from '../../../entity/sentence.js'
 import type {Disk, DiskFile} from '../../../env/disk.js'
 import type {Env} from '../../../env/env.js'
 import {notFound, refused} from '../../../errors/coded-error.js'
@@ -53,6 +53,7 @@ interface FinishedBatch {
 }
 
 const saveEveryMs = 1_000
+const doubling = sentence`rows without an id that the space has already would be doubled, so delete them or the space first`
 
 export class ImportLedger {
   readonly keysPath: string
@@ -180,6 +181,7 @@ export async function startingState(
   const isSame = (...keys: (keyof typeof now)[]) => keys.every((key) => (earlier?.[key] ?? now[key]) === now[key])
   if (earlier !== null) {
     const isSameFile = isSame('content', 'modifiedMs')
+    const advice = (how: Text) => (isSame('content', 'mapping') ? how : joined([how, doubling], '; '))
     if (isSame('content') && earlier.rows === 0) return {...earlier, ...now}
     if (isSameFile && resume && isSame('mapping', 'models')) return earlier
     if (resume) {
@@ -188,15 +190,16 @@ export async function startingState(
         : sentence`${path} has changed since its import was interrupted`
       throw refused(
         detail,
-        sentence`import it from the beginning with --force=unfinished, and without --resume and --create`,
+        advice(sentence`import it from the beginning with --force=unfinished, and without --resume and --create`),
       )
     }
     if (!startsAgain) {
       const detail = sentence`an import of ${path} was interrupted after ${earlier.rows} rows`
-      throw refused(detail, sentence`continue it with --resume, or begin again with --force=unfinished`)
+      throw refused(detail, advice(sentence`continue it with --resume, or begin again with --force=unfinished`))
     }
   } else if (!mayBegin) {
-    throw notFound(sentence`no import of ${path} into this space was interrupted`, sentence`leave out --resume`)
+    const hint = joined([sentence`leave out --resume`, doubling], '; ')
+    throw notFound(sentence`no import of ${path} into this space was interrupted`, hint)
   }
   // The same rows get the same ids, so that those without one are not doubled.
   const kept = isSame('content', 'mapping') ? earlier?.idPrefix : undefined
