@@ -25,8 +25,8 @@ export const routineChinese = {
   '{at}/{of} restarting {name}': '{at}/{of} 正在重启 {name}',
   'waiting for {name} to start again; if it does not, see its log and vearchctl doctor':
     '正在等待 {name} 重新启动；若未启动，请查看其日志和 vearchctl doctor',
-  'waiting for {name}, which still runs an earlier version; is the package installed on {host}?':
-    '正在等待 {name}，它仍在运行较早版本；{host} 上是否已安装软件包？',
+  'waiting for {name}, which still runs an earlier version; if this lasts, install the package on {host}':
+    '正在等待 {name}，它仍在运行较早版本；如果持续如此，请在 {host} 上安装软件包',
   'waiting until the cluster is healthy': '正在等待集群恢复健康',
   'waiting for {task}, which the restart of a master would interrupt': '正在等待 {task}，重启 master 会使其中断',
   'another restart is unfinished: {}': '另一次重启尚未完成：{0}',

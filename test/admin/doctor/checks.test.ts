@@ -1505,16 +1505,17 @@ test('records that a change from this machine deleted are brought back by undoin
 })
 
 test('a server that shares its configuration file with another one on its machine is restarted by its id', () => {
-  const nextBeside = (ip: string) => {
+  const nextBeside = (ip: string, command = 'vearchctl node start ps') => {
     const snapshot = fixture((cluster) => {
       cluster.changeInfo(3, 1, {error: 'the process may have 9 files open and has 9; LimitNOFILE=65536'})
-      const record = {ip: '10.0.0.3', rpc_port: 8081, data: ['/data'], conf: '/etc/ps.toml', sinceMs: nowMs}
+      const record = {ip: '10.0.0.3', rpc_port: 8081, data: ['/data'], conf: '/etc/ps.toml', command, sinceMs: nowMs}
       cluster.records.set(keys.startedServer(nodeId(3)), record)
       cluster.records.set(keys.startedServer(nodeId(2)), {...record, ip, rpc_port: 8082})
     })
     return findingsOf(checkOf('VC139'), snapshot).map((found) => found.next)
   }
   expect(nextBeside('10.0.0.3')).toEqual(['ulimit -n 65536; vearchctl node restart 3  # on 10.0.0.3'])
+  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2').join()).toContain('node restart --all')
   expect(nextBeside('10.0.0.2')).toEqual(['ulimit -n 65536; vearchctl node restart /etc/ps.toml  # on 10.0.0.3'])
 })
 

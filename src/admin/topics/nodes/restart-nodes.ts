@@ -106,20 +106,24 @@ async function placeOfNode(session: Session, id: NodeId, snapshot: ClusterSnapsh
   const started = snapshot.metadata.startedServers.get(id)?.value
   const place = started === undefined || started.unit !== undefined ? null : await placeHere(started)
   if (place !== null) return place
-  throw misuse(
-    sentence`node ${id} runs on another machine, or was started by another program`,
-    restartCommand(id, snapshot),
-  )
+  throw startedOtherwise(id, snapshot)
+}
+
+function startedOtherwise(id: NodeId, snapshot: ClusterSnapshot): Error {
+  const detail = sentence`node ${id} runs on another machine, or was started by another program`
+  return misuse(detail, restartCommand(id, snapshot))
 }
 
 /**
  * The servers that run here and were started with the file. Flags may have given them other data directories and ports than the file
  * has. Without a record of their start, the file tells.
  */
-async function placesOfFile(session: Session, conf: string, {metadata}: ClusterSnapshot): Promise<StartPlace[]> {
+async function placesOfFile(session: Session, conf: string, snapshot: ClusterSnapshot): Promise<StartPlace[]> {
   const places: StartPlace[] = []
-  for (const {value} of metadata.startedServers.values()) {
+  for (const [id, {value}] of snapshot.metadata.startedServers) {
     const place = value.conf === resolve(conf) ? await placeHere(value) : null
+    // A detached copy would run in the place of the unit's.
+    if (place !== null && value.unit !== undefined) throw startedOtherwise(id, snapshot)
     if (place !== null) places.push({...place, conf})
   }
   if (places.length > 0) return places

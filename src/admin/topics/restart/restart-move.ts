@@ -29,7 +29,8 @@ import {type ClusterProcess, clusterProcesses, execExample, processOfStep} from 
 
 const say = texts({
   'restart.return': 'waiting for {name} to start again; if it does not, see its log and vearchctl doctor',
-  'restart.earlier': 'waiting for {name}, which still runs an earlier version; is the package installed on {host}?',
+  'restart.earlier':
+    'waiting for {name}, which still runs an earlier version; if this lasts, install the package on {host}',
   'restart.health': 'waiting until the cluster is healthy',
   'restart.backup': 'waiting for {task}, which the restart of a master would interrupt',
 })

@@ -78,7 +78,7 @@ function diskFindings({directory, found: formats}: DirectoryFormats, kind: 'log'
   if (range.to > to)
     return found('critical', say('upgrade.diskNewer', {what, directory, found: range.to, to}), 'vearchctl --version')
   if (range.from === to) return []
-  return found('note', say('upgrade.diskOlder', {what, directory, found: range.from, to}), 'vearchctl meta backup FILE')
+  return found('note', say('upgrade.diskOlder', {what, directory, found: range.from, to}), backUp)
 }
 
 function found(severity: Severity, message: Message, next: string): Finding[] {
