@@ -25,13 +25,17 @@ export default class NodeDecommissionCancel extends BaseCommand<typeof NodeDecom
     }))
     return this.carryOut(proposal(action, steps, {needsApproval: steps.length > 0}), async (writer) => {
       const masters = await session.masters()
-      for (const id of partitions) {
-        await writer.request({action, request: `DELETE ${pathOf(id)}`}, () => masters.call('DELETE', pathOf(id)))
+      const {ignoreEnded} = await import('../../../src/admin/plan/apply-plan.js')
+      const rows = []
+      for (const partition of partitions) {
+        const path = pathOf(partition)
+        // A move that has ended meanwhile must not keep the others from being cancelled.
+        const done = await writer
+          .request({action, request: `DELETE ${path}`}, () => masters.call('DELETE', path))
+          .catch(ignoreEnded)
+        if (done !== undefined) rows.push({partition})
       }
-      return shownRows(
-        partitions.map((partition) => ({partition})),
-        cancelledView,
-      )
+      return shownRows(rows, cancelledView)
     })
   }
 }
