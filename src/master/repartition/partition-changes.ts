@@ -108,7 +108,7 @@ export class PartitionChanges {
       const change = partitionChangeUnderWay(stored.value)
       if (change === null || change.state === 'switching')
         throw refused(`no change of the partitions of space:[${name}] can be cancelled`)
-      const error = {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
+      const error = change.error ?? {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
       const cancelled: PartitionChange = {...change, state: 'undoing', error}
       const space = {...stored.value, partition_change: cancelled, version: stored.value.version + 1}
       return replacing(stored, space)
