@@ -110,7 +110,7 @@ export class PartitionReplica {
       events: this.#events,
       lostThrough,
       isAlone,
-      checkpoint: () => this.flush(),
+      checkpoint: async () => this.flush(),
       renew: () => this.#opened().checkpointing.renew(),
       superseded: () => {
         this.#superseded = new Error('a newer state came from another server')
