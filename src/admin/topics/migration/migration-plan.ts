@@ -186,7 +186,7 @@ function shapeOf({fields, indexes, partition_rule: rule}: Space | SpaceDefinitio
  */
 function newIndexes({fields, indexes = []}: SpaceDefinition, present: SpaceRow): MasterRequest[] {
   const subject = ({type, field_name, field_names}: IndexSpec) =>
-    stringifyJson([type === 'FTS', field_names ?? field_name])
+    stringifyJson([type === 'FTS', field_name || field_names])
   const meaning = ({type, params}: IndexSpec) =>
     type === 'FTS' ? (params?.analyzer ?? 'basic') : params?.metric_type || indexMetric({type, params: {}})
   const {db, name: space, record} = present

@@ -199,8 +199,8 @@ async function mastersOf(session: Session): Promise<MasterClient> {
     connections.nodeRequest(),
   ])
   const addresses = urls.map((url) => {
-    const {hostname, port} = new URL(url)
-    return {address: hostname, api_port: Number(port)}
+    const {hostname, port, protocol} = new URL(url)
+    return {address: hostname, api_port: Number(port || (protocol === 'https:' ? 443 : 80))}
   })
   return new MasterClient(httpPost(request), addresses, password, env.clock)
 }
