@@ -66,14 +66,14 @@ async function write({old, image, signal, onProgress}: DocumentConversion, engin
   for await (const documents of old.batches()) {
     signal.throwIfAborted()
     const misfit = documents.find(({docid}) => !docids.add(docid))
-    if (misfit !== undefined) throw damaged(`document ${misfit.id} cannot have the docid ${misfit.docid}`)
+    if (misfit !== undefined) throw dataCorrupt(`document ${misfit.id} cannot have the docid ${misfit.docid}`)
     await ofNewFiles(() => engine.prepareWrite())
     engine.upsert(documents)
     onProgress('writing', docids.count)
   }
   // The second count is lower if an id occurs twice.
   for (const count of [docids.count, engine.status().documents])
-    if (count !== image.documents) throw damaged(`it contains ${count} documents instead of ${image.documents}`)
+    if (count !== image.documents) throw dataCorrupt(`it contains ${count} documents instead of ${image.documents}`)
 }
 
 async function compare({old, image, signal, onProgress}: DocumentConversion, engine: ReplicaEngine): Promise<void> {
@@ -130,10 +130,6 @@ async function ofNewFiles<T>(use: () => T | Promise<T>): Promise<T> {
   } catch (thrown) {
     throw isError(thrown, 'DATA_CORRUPT') ? different(thrown.detail) : thrown
   }
-}
-
-function damaged(fault: string): CodedError {
-  return dataCorrupt(fault)
 }
 
 function different(fault: string): CodedError {

@@ -170,7 +170,7 @@ async function syncTree(directory: string): Promise<void> {
 }
 
 /** A path that leads through a file counts as missing. */
-function nullIfMissing(thrown: unknown): null {
+export function nullIfMissing(thrown: unknown): null {
   if (['ENOENT', 'ENOTDIR'].includes((thrown as NodeJS.ErrnoException).code ?? '')) return null
   throw thrown
 }

@@ -5,7 +5,7 @@
  */
 import {join} from 'node:path'
 import {asText, isObject, jsonOrNull} from '../../entity/json.js'
-import type {Disk} from '../disk.js'
+import {type Disk, nullIfMissing, readBytesAt, withFile} from '../disk.js'
 import {type LogLevel, logLevels} from '../log.js'
 
 export interface LogLine {
@@ -74,25 +74,17 @@ export async function readLogPart(
 }
 
 /** Returns only complete lines, because the last one may be partly written. Returns null if the file was rotated away meanwhile. */
-async function endOf(disk: Disk, path: string, from: number) {
-  const file = await disk.open(path, {readOnly: true}).catch((thrown: NodeJS.ErrnoException) => {
-    if (thrown.code === 'ENOENT') return null
-    throw thrown
-  })
-  if (file === null) return null
-  try {
+function endOf(disk: Disk, path: string, from: number) {
+  return withFile(disk, path, {readOnly: true}, async (file) => {
     const size = await file.size()
     const wanted = from > size ? 0 : from
     const start = Math.max(wanted, size - readBytesMax)
-    const bytes = new Uint8Array(size - start)
-    const piece = bytes.subarray(0, await file.read(bytes, start))
+    const piece = await readBytesAt(file, start, size - start)
     const isCut = start > wanted
     const first = isCut ? piece.indexOf(newline) + 1 : 0
     const end = piece.lastIndexOf(newline) + 1
     return {text: new TextDecoder().decode(piece.subarray(first, end)), endsAt: start + end, isCut}
-  } finally {
-    await file.close()
-  }
+  }).catch(nullIfMissing)
 }
 
 function lineIn(file: string, text: string): LogLine | null {
