@@ -5,7 +5,7 @@
  */
 import {constants, readdirSync, readFileSync, readSync} from 'node:fs'
 import {copyFile, cp, link, open, readdir, readFile, rename, rm, stat, statfs} from 'node:fs/promises'
-import {join, relative} from 'node:path'
+import {join} from 'node:path'
 import {makeDirectory} from './files/make-directory.js'
 import {syncPath} from './files/sync-path.js'
 import type {DirectoryLock} from './process/directory-lock.js'
@@ -123,11 +123,7 @@ export const systemDisk: Disk = {
   },
   readFile: (path) => readFile(path).catch(nullIfMissing),
   list: async (directory) => ((await readdir(directory).catch(nullIfMissing)) ?? []).sort(),
-  async files(directory) {
-    const entries = (await readdir(directory, {recursive: true, withFileTypes: true}).catch(nullIfMissing)) ?? []
-    const files = entries.filter((entry) => entry.isFile())
-    return files.map((entry) => relative(directory, join(entry.parentPath, entry.name))).sort()
-  },
+  files: filesBelow,
   makeDirectory,
   rename: (from, to) => rename(from, to),
   link: (from, to) =>
@@ -158,6 +154,17 @@ export const systemDisk: Disk = {
     }
   },
   lock: async (directory) => (await import('./process/directory-lock.js')).lockDirectory(directory),
+}
+
+/** Node's recursive `readdir` fails as a whole if one folder is removed meanwhile. */
+async function filesBelow(directory: string): Promise<string[]> {
+  const found: string[] = []
+  for (const entry of (await readdir(directory, {withFileTypes: true}).catch(nullIfMissing)) ?? []) {
+    if (entry.isFile()) found.push(entry.name)
+    if (!entry.isDirectory()) continue
+    for (const path of await filesBelow(join(directory, entry.name))) found.push(join(entry.name, path))
+  }
+  return found.sort()
 }
 
 async function syncTree(directory: string): Promise<void> {
