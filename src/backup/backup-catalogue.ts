@@ -126,6 +126,8 @@ export async function backupNames(
 ): Promise<BackupName[]> {
   const found: BackupName[] = []
   for (const cluster of await namesOf(store, clustersPrefix, wanted.cluster)) {
+    // The top of a file system has this folder, which only root may read.
+    if (cluster === 'lost+found' && wanted.cluster === null) continue
     for (const db of await namesOf(store, databasesOf(cluster), wanted.db)) {
       for (const space of await namesOf(store, spacesOf(cluster, db), wanted.space)) {
         const of = {cluster, db, space}

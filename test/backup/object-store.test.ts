@@ -1,8 +1,9 @@
 /** The storages of backups: one suite for all of them, and what only S3 has. */
-import {mkdtemp, rm} from 'node:fs/promises'
+import {mkdir, mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest'
+import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest'
+import {backupNames} from '../../src/backup/backup-catalogue.js'
 import type {ObjectStore} from '../../src/backup/object-calls.js'
 import {openObjectStore} from '../../src/backup/object-store.js'
 import type {BackupStorage} from '../../src/entity/backup.js'
@@ -152,4 +153,17 @@ test('a directory that cannot be used is an error that says why', async () => {
     errorName: 'PARAM_ERROR',
     message: expect.stringContaining('/dev/null/backups cannot be used for backups'),
   })
+})
+
+test('backups are listed at the top of a file system, where only root may read lost+found', async () => {
+  const path = await mkdtemp(join(tmpdir(), 'objects-'))
+  onTestFinished(() => rm(path, {recursive: true}))
+  await mkdir(join(path, 'lost+found'))
+  const denied = Object.assign(new Error('permission denied'), {code: 'EACCES'})
+  const list = (folder: string) => (folder.includes('lost+found') ? Promise.reject(denied) : env.disk.list(folder))
+  const store = openObjectStore({kind: 'directory', path}, {...env, disk: {...env.disk, list}})
+  await store.write('prod/backup/db/space/1/backup.json', bytes(''))
+  expect(await backupNames(store, {cluster: null, db: null, space: null})).toEqual([
+    {cluster: 'prod', db: 'db', space: 'space', version: '1'},
+  ])
 })
