@@ -75,9 +75,12 @@ class SystemTimer implements Timer {
 export const systemClock: Clock = {
   wallMs: () => Date.now(),
   nowMs: () => performance.now(),
-  sleep(ms, signal) {
-    const part = delay(Math.min(ms, delayMaxMs), undefined, signal === undefined ? {} : {signal})
-    return ms > delayMaxMs ? part.then(() => systemClock.sleep(ms - delayMaxMs, signal)) : part
+  async sleep(ms, signal) {
+    // Node.js rejects with an AbortError of its own.
+    await delay(Math.min(ms, delayMaxMs), undefined, {signal}).catch((thrown) =>
+      Promise.reject(signal?.reason ?? thrown),
+    )
+    if (ms > delayMaxMs) await systemClock.sleep(ms - delayMaxMs, signal)
   },
   after: (ms, callback) => new SystemTimer(ms, callback),
   soon: (callback) => void setImmediate(callback),

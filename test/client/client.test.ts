@@ -112,6 +112,15 @@ test('a document stays in doubt if it is refused after an attempt with an unknow
   await expect(new Client(url).space('db', 'space').upsert([{_id: 'a'}])).rejects.toMatchObject({outcome: 'unknown'})
 })
 
+test('a call that is cancelled between two attempts rejects with the reason', async () => {
+  const [cancel, reason] = [new AbortController(), new Error('enough')]
+  const fetch = async () => {
+    setImmediate(() => cancel.abort(reason))
+    return {status: 503, headers: new Headers({'retry-after': '5'}), text: async () => ''}
+  }
+  await expect(new Client('http://127.0.0.1:1', {signal: cancel.signal, fetch}).dbs()).rejects.toBe(reason)
+})
+
 test('a mistake is not repeated', async () => {
   const {url, sent} = await router({status: 400, json: {code: 6, msg: 'param_error:wrong'}})
   await expect(new Client(url).space('db', 'space').search({vectors})).rejects.toMatchObject({detail: 'wrong'})
