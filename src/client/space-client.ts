@@ -97,8 +97,9 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     requireOptions('search', options, [...searchKeys, ...rankingKeys, ...filterKeys, ...fieldKeys])
     const {vectors = {}, texts = {}, limit, offset, isExact = false, indexParams} = options
     const {ranker, groupBy, mmr, highlight} = options
+    if (groupBy) requireOptions('groupBy', groupBy, ['field', 'size'])
     // The router would take the default instead.
-    if (limit === 0 || Number.isNaN(limit)) throw paramError(`search: limit is ${limit}, but must be at least 1`)
+    if (limit === 0) throw paramError(`search: limit is ${limit}, but must be at least 1`)
     if (offset !== undefined && !(offset >= 0)) throw paramError(`search: offset is ${offset}, but must be at least 0`)
     if (typeof isExact !== 'boolean') throw paramError('search: isExact takes true or false')
     if (!isObject(vectors) || !isObject(texts)) throw paramError('search: vectors and texts are objects, by field')

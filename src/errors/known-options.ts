@@ -1,7 +1,7 @@
 /** Checks for the functions that programs call. Types do not stop a caller in JavaScript, nor one who spreads an object. */
 import {paramError} from './coded-error.js'
 
-/** Throws PARAM_ERROR if the options have a key that `callee` would ignore. A key whose value is undefined is absent. */
+/** Throws PARAM_ERROR for a key or a number that `callee` would ignore. A key whose value is undefined is absent. */
 export function requireOptions<Options extends object>(
   callee: string,
   options: Options,
@@ -13,6 +13,8 @@ export function requireOptions<Options extends object>(
   for (const [key, value] of Object.entries(options)) {
     if (value !== undefined && !known.some((name) => name === key))
       throw paramError(`${callee} has no option ${key}: ${takes}`)
+    // JSON has only null for these, which a router takes for the default.
+    if (typeof value === 'number' && !Number.isFinite(value)) throw paramError(`${callee}: ${key} cannot be ${value}`)
   }
 }
 
