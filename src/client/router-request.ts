@@ -110,12 +110,19 @@ export class RouterRequests {
 
   /** `timeoutMs` replaces that of the options. */
   async request<T>(kind: Kind, method: Method, path: string, body: unknown, timeoutMs?: number): Promise<T> {
+    return (await this.answer<T>(kind, method, path, body, timeoutMs)).data
+  }
+
+  /** As `request`, and tells whether an earlier attempt may have been carried out too. */
+  async answer<T>(kind: Kind, method: Method, path: string, body: unknown, timeoutMs?: number) {
     const text = body === undefined ? undefined : stringifyJson(body)
+    let wasInDoubt = false
     const {data} = await this.repeat<{readonly data: T}>(async (leftMs) => {
       const answer = await this.#send<T>(kind, method, path, text, leftMs)
+      wasInDoubt ||= isFailure(answer) && answer.error.outcome === 'unknown'
       return isFailure(answer) && kind === 'change' && !answer.isHarmless ? {...answer, isPassing: false} : answer
     }, timeoutMs)
-    return data
+    return {data, wasInDoubt}
   }
 
   /** Concurrent failures at one router advance the turn only once, or they could lead back to that router. */

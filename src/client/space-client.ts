@@ -230,13 +230,8 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     let left = documents
     await this.requests.repeat(async (leftMs) => {
       const body = {...this.#names, documents: left}
-      const {document_ids: items} = await this.requests.request<{document_ids: readonly Item[]}>(
-        'write',
-        'POST',
-        '/document/upsert',
-        body,
-        leftMs,
-      )
+      const {data, wasInDoubt} = await this.requests.answer<Upserted>('write', 'POST', '/document/upsert', body, leftMs)
+      const items = data.document_ids
       if (items?.length !== left.length) {
         const detail = `the router has answered for ${items?.length ?? 0} of ${left.length} documents`
         throw new CodedError('SERVICE_UNAVAILABLE', detail, {outcome: 'unknown'})
@@ -246,7 +241,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
       for (const [at, document] of left.entries()) {
         const {code = 0, msg = '', outcome} = items[at] ?? {}
         if (code === 0) continue
-        if (outcome === 'unknown') inDoubt.add(document)
+        if (outcome === 'unknown' || wasInDoubt) inDoubt.add(document)
         if (outcome === 'unknown' || passingErrors.has(msg.slice(0, Math.max(0, msg.indexOf(':'))).toUpperCase())) {
           delayed.push(document)
           reason = msg
@@ -330,6 +325,8 @@ interface Documents<Fields> {
 }
 
 type Changed = Readonly<{total: number; more?: boolean; db_name?: string; space_name?: string}>
+
+type Upserted = Readonly<{document_ids: readonly Item[]}>
 
 interface Item {
   readonly code?: number

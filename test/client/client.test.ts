@@ -112,6 +112,14 @@ test('a document stays in doubt if it is refused after an attempt with an unknow
   await expect(new Client(url).space('db', 'space').upsert([{_id: 'a'}])).rejects.toMatchObject({outcome: 'unknown'})
 })
 
+test('a document stays in doubt if it is refused after the connection was cut', async () => {
+  const {url} = await router(null, {json: {code: 0, data: {document_ids: [{code: 500, msg: 'space_not_exist'}]}}})
+  await expect(new Client(url).space('db', 'space').upsert([{_id: 'a'}])).rejects.toMatchObject({
+    outcome: 'unknown',
+    facts: {refused: [{id: 'a', outcome: 'unknown'}]},
+  })
+})
+
 test('a call that is cancelled between two attempts rejects with the reason', async () => {
   const [cancel, reason] = [new AbortController(), new Error('enough')]
   const fetch = async () => {
