@@ -1,11 +1,9 @@
 import {muteFinding} from '../../src/admin/topics/meta/mute-finding.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {parseDurationMs} from '../../src/cli/flags/value-flags.js'
+import {duration} from '../../src/cli/flags/value-flags.js'
 import {string} from '../../src/cli/parameters/args.js'
-import {custom, string as text} from '../../src/cli/parameters/flags.js'
+import {string as text} from '../../src/cli/parameters/flags.js'
 import {muteView} from '../../src/cli/views/finding-view.js'
-import {sentence} from '../../src/entity/sentence.js'
-import {misuse} from '../../src/errors/coded-error.js'
 
 export default class DoctorMute extends BaseCommand<typeof DoctorMute> {
   static override summary = 'Hide a finding for a limited time.'
@@ -21,16 +19,7 @@ export default class DoctorMute extends BaseCommand<typeof DoctorMute> {
   }
   static override flags = {
     reason: text({description: 'reason, shown to other operators', required: true}),
-    ttl: custom<number>({
-      description: 'how long to mute, at most 30 days',
-      required: true,
-      helpValue: '4h',
-      parse: async (written) => {
-        const ms = parseDurationMs(written)
-        if (ms !== null) return ms
-        throw misuse(sentence`--ttl ${written} is not a duration`, sentence`examples: 30m, 4h, 72h`)
-      },
-    })(),
+    ttl: duration({description: 'how long to mute, at most 30 days', required: true, helpValue: '4h'}),
   }
 
   async run() {

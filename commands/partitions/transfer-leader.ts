@@ -41,7 +41,7 @@ export default class PartitionsTransferLeader extends PlanCommand<typeof Partiti
     }
     throw misuse(
       sentence`give a partition id, or a server with --from`,
-      sentence`example: vearchctl partitions transfer-leader 3`,
+      sentence`example: ${'vearchctl partitions transfer-leader 3'}`,
     )
   }
 }

@@ -1,10 +1,9 @@
+import {spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {routerCache} from '../../src/admin/topics/nodes/router-cache.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {routerCacheView} from '../../src/cli/views/node-view.js'
-import {sentence} from '../../src/entity/sentence.js'
-import {misuse} from '../../src/errors/coded-error.js'
 
 export default class RouterCache extends BaseCommand<typeof RouterCache> {
   static override summary = 'Show what the routers have cached about a space.'
@@ -15,10 +14,7 @@ export default class RouterCache extends BaseCommand<typeof RouterCache> {
   static override args = {space: string({description: 'DB/SPACE', required: true})}
 
   async run() {
-    const [, db, space] = /^([^/]+)\/([^/]+)$/.exec(this.args.space) ?? []
-    if (db === undefined || space === undefined) {
-      throw misuse(sentence`${this.args.space} is not a space name`, sentence`write it as DB/SPACE`)
-    }
+    const {db, space} = spaceNamed(this.args.space)
     return shown(await routerCache(this.session, db, space), routerCacheView)
   }
 }

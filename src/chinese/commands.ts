@@ -14,8 +14,6 @@ export const commandsChinese = {
   'changes are not allowed: read-only by --read-only': '不允许更改：因 --read-only 只读',
   '--every is too short, or --size-limit is too large': '--every 太短，或 --size-limit 太大',
   'fixed since that plan: {}': '该计划制定之后已修复：{0}',
-  '--ttl {} is not a duration': '--ttl {0} 不是时长',
-  'examples: 30m, 4h, 72h': '例如：30m, 4h, 72h',
   '--state {} does not exist with --live': '使用 --live 时没有 --state {0}',
   '--state {} does not exist without --live': '不使用 --live 时没有 --state {0}',
   'examples: --cpu 10s, --heap 10s': '例如：--cpu 10s, --heap 10s',
@@ -28,7 +26,6 @@ export const commandsChinese = {
   'the server was not stopped; to see the progress of the moves: vearchctl node decommission status {}':
     '服务器未停止；查看移动的进度：vearchctl node decommission status {0}',
   'give a partition id, or a server with --from': '请给出分区编号，或用 --from 指定服务器',
-  'example: vearchctl partitions transfer-leader 3': '例如：vearchctl partitions transfer-leader 3',
   'plan {} has not been applied yet': '计划 {0} 尚未执行',
   'change {} does not exist in {}': '{1} 中没有更改 {0}',
   'changed in the meantime: {}': '期间已被更改：{0}',
