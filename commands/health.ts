@@ -37,7 +37,10 @@ All servers are asked at the same time, each for at most --node-timeout, so a se
   }
 
   run() {
-    return this.flags.summary || this.id === 'status' ? this.#summary() : this.#health()
+    const {summary, wait, nagios, prometheus, explain} = this.flags
+    // `status` stands for `health --summary`, unless a flag asks for what the summary does not do.
+    const isStatus = this.id === 'status' && wait === undefined && !(nagios || prometheus || explain)
+    return summary || isStatus ? this.#summary() : this.#health()
   }
 
   async #summary(): Promise<Result<StatusCard>> {

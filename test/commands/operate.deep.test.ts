@@ -396,13 +396,13 @@ describe('with an unreachable metadata store,', () => {
     },
   )
 
-  test('health --nagios has the state UNKNOWN', async () => {
-    const {code, stdout} = await runCli(['health', '--nagios', ...gone])
+  test.each(['health', 'status'])('%s --nagios has the state UNKNOWN', async (command) => {
+    const {code, stdout} = await runCli([command, '--nagios', ...gone])
     expect([code, stdout]).toEqual([3, expect.stringMatching(/^VEARCH UNKNOWN - /)])
   })
 
-  test('health --wait ends after its timeout', async () => {
-    const {code} = await runCli(['health', '--wait', 'ok', ...gone])
+  test.each(['health', 'status'])('%s --wait ends after its timeout', async (command) => {
+    const {code} = await runCli([command, '--wait', 'ok', ...gone])
     expect(code).toBe(124)
   })
 })
