@@ -16,6 +16,7 @@ import {string as text} from '../../src/cli/parameters/flags.js'
 import {findingView, gapLines} from '../../src/cli/views/finding-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {shellCommand} from '../../src/entity/shell-word.js'
+import {misuse} from '../../src/errors/coded-error.js'
 import {exitNameOf} from '../../src/errors/codes.js'
 
 const reports = ['sarif', 'junit'] as const
@@ -68,6 +69,8 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
     })
     const baseline = plan === undefined ? null : await baselineOf(await planJournal(this.session), plan, snapshot)
     const diagnosis = diagnose(snapshot, {codes: this.argvWords, group, severity, known: baseline?.known})
+    if (diagnosis.results.length === 0)
+      throw misuse(sentence`none of these checks is in the group ${group}`, 'vearchctl doctor list')
     const {findings, unchecked} = diagnosis
     if (file !== undefined) await this.#writeFixes(file, snapshot, findings)
     const {catalogue} = this.words
@@ -93,6 +96,7 @@ Exit code 0: no problems, or notes only; 10: warnings; 11: critical problems; 8:
       import('../../src/admin/plan/repair.js'),
       import('../../src/admin/plan/plan-file.js'),
     ])
+    this.warnOfRowFlags()
     // A note without a repair would make every such plan partial.
     const wanted = findings.filter(({code, severity}) => severity !== 'note' || isRepairable(code))
     const plan = planRepairs(snapshot, wanted, {action: `doctor --fix-plan ${file}`})

@@ -54,6 +54,7 @@ export const findingsChinese = {
   'the database record {key} is missing, so requests are refused; clean_task would delete the space with partitions {partitions}':
     '缺少数据库记录 {key}，请求会被拒绝；clean_task 会删除该空间及其分区 {partitions}',
   'keys of a database contradict each other': '数据库的键互相矛盾',
+  'none of these checks is in the group {}': '这些检查都不属于分组 {0}',
   'A database has three keys: name by id, id by name, and the database record. They are written together. If they differ, a write was interrupted or the keys were edited by hand. The database record is right.':
     '数据库有三个键：由编号查名称、由名称查编号，以及数据库记录。它们一起写入；不一致说明写入被中断，或被手工修改过。以数据库记录为准。',
   'the keys for id {id} and name {called} contradict each other': '编号 {id} 与名称 {called} 的键互相矛盾',

@@ -55,6 +55,16 @@ describe('on a healthy cluster', () => {
     expect([ping.code, ping.body.data?.map(({rpc}) => (rpc as {word: string}).word)]).toEqual([0, Array(4).fill('ok')])
   })
 
+  test('doctor refuses a choice that leaves no check', async () => {
+    const {code, body} = await json('doctor', 'VC101', '--group', 'metadata')
+    expect([code, body.error?.message]).toEqual([2, 'none of these checks is in the group metadata'])
+  })
+
+  test('doctor says that --filter does not choose the repairs of its plan', async () => {
+    const {stderr} = await run('doctor', '--fix-plan', `${cluster.conf}.plan`, '--filter', 'code == "VC103"')
+    expect(stderr).toContain('--filter does not choose')
+  })
+
   test('the partitions commands show every partition as healthy', async () => {
     const live = await json('partitions', 'list', '--live', '--space', 'db/seen')
     const docs = live.body.data?.reduce((sum, row) => sum + Number(row.docs), 0)
