@@ -8,6 +8,7 @@ import {listSpaces, spaceNamed} from '../../src/admin/topics/entities/space-row.
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {byteSize} from '../../src/cli/flags/value-flags.js'
+import {notify} from '../../src/cli/output/output.js'
 import {taskProgress} from '../../src/cli/output/task-progress.js'
 import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -45,10 +46,16 @@ A directory must be shared by all masters and partition servers, at the same pat
     const plan = {...requestPlan(spaces.map((space) => backupRequest(space, storage, how))), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
       const rows: BackupTaskRow[] = []
-      for (const space of spaces) {
-        // All spaces of a db get the version of the first, so that they can be restored together.
-        const request = backupRequest(space, storage, {...how, version: rows[0]?.version})
-        rows.push(await carryOutTask(this.session, writer, {space, request, storage}, taskProgress))
+      try {
+        for (const space of spaces) {
+          // All spaces of a db get the version of the first, so that they can be restored together.
+          const request = backupRequest(space, storage, {...how, version: rows[0]?.version})
+          rows.push(await carryOutTask(this.session, writer, {space, request, storage}, taskProgress))
+        }
+      } finally {
+        const [current, ...later] = spaces.slice(rows.length).map(({db, space}) => `${db}/${space}`)
+        if (later.length > 0)
+          notify(this.words.translate(sentence`stopped at ${current}; not begun: ${later.join(', ')}`))
       }
       return shownRows(rows, backupTaskView, storage.store.place)
     })

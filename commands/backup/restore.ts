@@ -81,7 +81,13 @@ For a backup of another cluster, name that cluster with --of-cluster.`
       if (at !== undefined) notify(this.words.translate(sentence`restoring to ${isoTime(at)}`))
       await sendRequests(this.session, writer, first)
       const rows: BackupTaskRow[] = []
-      for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))
+      try {
+        for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))
+      } finally {
+        const [current, ...later] = tasks.slice(rows.length).map(({space}) => `${db}/${space.space}`)
+        if (later.length > 0)
+          notify(this.words.translate(sentence`stopped at ${current}; not begun: ${later.join(', ')}`))
+      }
       const warnings = present.map(({name, record}) =>
         isBeingCreated(record)
           ? sentence`space ${`${db}/${name}`} is still being restored or created; see vearchctl tasks list`

@@ -22,6 +22,7 @@ export const backupsChinese = {
     'vearchctl backup verify --from … 会指出哪些版本是完整的；请用 --backup-version 指定一个',
   'this command has stopped, but the {} of {}/{} goes on in the cluster':
     '本命令已停止，但 {1}/{2} 的 {0} 仍在集群中继续',
+  'stopped at {}; not begun: {}': '在 {0} 处停止；尚未开始：{1}',
   'spaces that come after it were not begun; see vearchctl tasks list, or end it with vearchctl tasks cancel {}':
     '排在它之后的空间尚未开始；查看进度：vearchctl tasks list；结束它：vearchctl tasks cancel {0}',
   'restore to this second: 2h-ago, 14:02:30, 2026-08-01T14:02:30Z':

@@ -165,6 +165,17 @@ test('all spaces of a db are backed up as one version, and restored where they a
   expect([again.code, again.body.data, again.body.warnings?.length]).toEqual([8, [], 2])
 })
 
+test('a backup or a restore of a db that fails names the spaces that it has not begun', async () => {
+  const backup = (...words: string[]) => runCli(['backup', ...words, '--conf', cluster.conf])
+  const storage = path('halfway')
+  expect((await backup('create', 'db', '--to', storage)).code).toBe(0)
+  const restore = await backup('restore', 'db', '--from', storage, '--as', 'halfway', '--replicas', '9')
+  expect(restore.stderr).toContain('stopped at halfway/from; not begun: halfway/to')
+  await writeFile(path('no-directory'), '')
+  const create = await backup('create', 'db', '--to', path('no-directory'))
+  expect(create.stderr).toContain('stopped at db/from; not begun: db/to')
+})
+
 test('a filter and fields choose what is exported', async () => {
   const flags = ['--filter', 'i >= 498', '--fields', 'i', '--to', path('few.json')]
   expect((await command('export', 'db/from', ...flags)).code).toBe(0)
