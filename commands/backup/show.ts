@@ -1,4 +1,5 @@
-import {listBackedUpPartitions, wantedBackups} from '../../src/admin/topics/backup/list-backups.js'
+import {listBackedUpPartitions} from '../../src/admin/topics/backup/list-backups.js'
+import {spaceNamed} from '../../src/admin/topics/entities/space-row.js'
 import {StorageCommand} from '../../src/cli/command/storage-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {shown} from '../../src/cli/output/view.js'
@@ -21,7 +22,7 @@ export default class BackupShow extends StorageCommand<typeof BackupShow> {
 
   async run() {
     const {'of-cluster': cluster = null, 'backup-version': version = null} = this.flags
-    const wanted = {cluster, version, ...wantedBackups(this.args.name)}
+    const wanted = {cluster, version, ...spaceNamed(this.args.name)}
     return shown(await this.read(this.flags, (store) => listBackedUpPartitions(store, wanted)), backedUpPartitionView)
   }
 }

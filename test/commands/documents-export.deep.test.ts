@@ -176,6 +176,11 @@ test('a backup or a restore of a db that fails names the spaces that it has not 
   expect(create.stderr).toContain('stopped at db/from; not begun: db/to')
 })
 
+test('backup show refuses a db, of which it would show one space', async () => {
+  const {code, body} = await runJson(['backup', 'show', 'db', '--from', directory])
+  expect([code, body.error?.message]).toEqual([2, 'db is not a space name'])
+})
+
 test('a filter and fields choose what is exported', async () => {
   const flags = ['--filter', 'i >= 498', '--fields', 'i', '--to', path('few.json')]
   expect((await command('export', 'db/from', ...flags)).code).toBe(0)
