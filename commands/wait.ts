@@ -6,6 +6,7 @@ import {listLocks} from '../src/admin/topics/meta/lock-list.js'
 import {listNodes, nodeStates} from '../src/admin/topics/nodes/list-nodes.js'
 import {listPartitions} from '../src/admin/topics/partitions/list-partitions.js'
 import {BaseCommand} from '../src/cli/command/base-command.js'
+import {wordIds} from '../src/cli/flags/value-flags.js'
 import {type Result, shown} from '../src/cli/output/view.js'
 import {string} from '../src/cli/parameters/args.js'
 import {boolean, string as text} from '../src/cli/parameters/flags.js'
@@ -75,8 +76,9 @@ export default class Wait extends BaseCommand<typeof Wait> {
     const {timeout = timeoutMsDefault} = this.globals
     const {things: named} = this.args
     const kind = singular[named] ?? named
-    // A name without its db would match no space, which --gone takes for success.
+    // A name of the wrong form would match nothing, which --gone takes for success.
     if (kind === 'spaces' && this.args.name !== undefined) spaceNamed(this.args.name)
+    if (kind === 'partitions' && this.args.name !== undefined) wordIds([this.args.name])
     const list = things[kind] ?? (() => Promise.reject(new Error('an option that is not offered')))
     const known = states[kind]
     if (state !== undefined && known?.includes(state) === false) {
@@ -96,7 +98,8 @@ export default class Wait extends BaseCommand<typeof Wait> {
   }
 
   #filter(): string | null {
-    const [, dbOfSpace, space = this.flags.space] = /^([^/]+)\/(.+)$/.exec(this.flags.space ?? '') ?? []
+    const {space: written} = this.flags
+    const {db: dbOfSpace, space} = written?.includes('/') ? spaceNamed(written) : {db: undefined, space: written}
     return allOf([this.globals.filter, equals('db', this.flags.db), equals('db', dbOfSpace), equals('space', space)])
   }
 }

@@ -26,6 +26,14 @@ describe('wait', () => {
     expect([code, body.error?.message]).toEqual([2, expect.stringContaining('img is not a space name')])
   })
 
+  test.each([
+    ['partitions web/img --gone', 'web/img is not an id'],
+    ['partitions --space web/ --gone', 'web/ is not a space name'],
+  ])('refuses %s, which would count as gone', async (words, message) => {
+    const {code, body} = await wait(words)
+    expect([code, body.error?.message]).toEqual([2, message])
+  })
+
   test('ends as soon as the condition is true', async () => {
     await alias('a', 'old')
     const waiting = wait('aliases a', '--for', 'space == "new"', '--timeout', '60s')
