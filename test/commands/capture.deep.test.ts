@@ -161,6 +161,13 @@ describe('the file of a capture', () => {
     expect((await command('debug capture stop', id)).body.data).toMatchObject([{state: 'ended'}])
   })
 
+  test('may be named after --', async () => {
+    const named = join(home, 'named.jsonl')
+    const {code, stdout} = await runCli(['debug', 'capture', 'start', ...target(), '--json', '--', named])
+    expect([code, JSON.parse(stdout).data]).toMatchObject([0, [{state: 'running', file: named}]])
+    await command('debug capture stop')
+  })
+
   test('is not restored, because it has no passwords', async () => {
     expect((await command('meta restore', file, '-y')).body.error?.message).toContain('comes from a debug bundle')
     expect(await etcd.ctl('get', '/vearch/user/root')).toContain('a-secret')

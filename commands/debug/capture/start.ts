@@ -89,7 +89,7 @@ Commands that only read can use the bundle: --snapshot FILE shows the cluster at
 
   async #startInBackground(): Promise<CaptureRow> {
     const {startInBackground} = await import('../../../src/admin/topics/nodes/start-detached.js')
-    const words = ['debug', 'capture', 'start', ...this.argv, '--foreground']
+    const words = ['debug', 'capture', 'start', '--foreground', ...this.argv]
     const waitMs = (this.globals.timeout ?? this.timeoutMs) + startMs
     return startInBackground<CaptureRow>(this.env, {words, output: null, waitMs}, this.interrupt)
   }
