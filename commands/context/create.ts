@@ -3,6 +3,8 @@ import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {contextFieldView} from '../../src/cli/views/context-view.js'
+import {sentence} from '../../src/entity/sentence.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class ContextCreate extends BaseCommand<typeof ContextCreate> {
   static override summary = 'Save the cluster flags of this command line as a named context.'
@@ -20,6 +22,9 @@ export default class ContextCreate extends BaseCommand<typeof ContextCreate> {
 
   async run() {
     const {name} = this.args
+    // Without these, the context would lead to the live cluster.
+    const lost = ['snapshot', 'at'].find((flag) => this.typedFlags.has(flag))
+    if (lost !== undefined) throw misuse(sentence`a context cannot store --${lost}`)
     await this.contexts.create(name, {...this.typedContext(), ...(this.flags.protected ? {protected: true} : {})})
     this.announceDryRun()
     return shown(await this.contexts.show(name), contextFieldView)

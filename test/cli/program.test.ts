@@ -196,6 +196,8 @@ describe('the program', () => {
 test.each([
   [['context', 'edit', '--dry-run'], 'context edit has no dry run'],
   [['meta', 'diff', '@1', '--format', 'patch', '--filter', 'true'], 'takes no --filter'],
+  [['context', 'create', 'old', '--snapshot', 'etcd.db'], 'a context cannot store --snapshot'],
+  [['context', 'create', 'old', '--etcd', '127.0.0.1:1', '--at', '88'], 'a context cannot store --at'],
 ])('%j is refused, because the flag would be ignored', async (words, message) => {
   const {code, stderr} = await runCli(words)
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)])
