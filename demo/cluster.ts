@@ -12,7 +12,13 @@ export class DemoCluster {
   #child: ChildProcess | null = null
   #ended: Promise<unknown> = Promise.resolve()
 
-  constructor(readonly dataDirectory: string) {}
+  /** Without the user's variables and contexts, which would lead to another cluster. */
+  readonly #environment: NodeJS.ProcessEnv
+
+  constructor(readonly dataDirectory: string) {
+    const kept = Object.entries(process.env).filter(([name]) => !/^VEARCH(?!CTL_LANG$|_ETCD_BIN$)/.test(name))
+    this.#environment = {...Object.fromEntries(kept), XDG_CONFIG_HOME: dataDirectory, XDG_STATE_HOME: dataDirectory}
+  }
 
   get pid(): number | undefined {
     return this.#child?.pid
@@ -25,6 +31,7 @@ export class DemoCluster {
     const child = spawn(process.execPath, [binary, 'node', 'start', 'all', '--data-dir', this.dataDirectory], {
       stdio: ['ignore', 'pipe', 'inherit'],
       detached: true,
+      env: this.#environment,
     })
     this.#child = child
     this.#ended = once(child, 'exit')
@@ -48,12 +55,12 @@ export class DemoCluster {
     this.#child?.kill('SIGTERM')
     await this.#ended
   }
-}
 
-/** Runs a command against the cluster, and shows its output on this terminal. */
-export async function vearchctl(...args: string[]): Promise<void> {
-  process.stdout.write(`\n$ vearchctl ${args.join(' ')}\n`)
-  const child = spawn(process.execPath, [binary, ...args], {stdio: 'inherit'})
-  const [code] = await once(child, 'exit')
-  if (code !== 0) throw new Error(`vearchctl ${args.join(' ')} ended with exit code ${code}`)
+  /** Runs a command against the cluster, and shows its output on this terminal. */
+  async vearchctl(...args: string[]): Promise<void> {
+    process.stdout.write(`\n$ vearchctl ${args.join(' ')}\n`)
+    const child = spawn(process.execPath, [binary, ...args], {stdio: 'inherit', env: this.#environment})
+    const [code] = await once(child, 'exit')
+    if (code !== 0) throw new Error(`vearchctl ${args.join(' ')} ended with exit code ${code}`)
+  }
 }

@@ -8,7 +8,7 @@
 import {once} from 'node:events'
 import {mkdir, mkdtemp, rm} from 'node:fs/promises'
 import {resolve} from 'node:path'
-import {DemoCluster, routerUrl, vearchctl} from './cluster.js'
+import {DemoCluster, routerUrl} from './cluster.js'
 import {type Digit, loadDigits} from './digits.js'
 import {Progress} from './progress.js'
 import {createSpace, index, type Neighbour, neighbours, upsert} from './space.js'
@@ -85,8 +85,8 @@ searches per second     ${Math.round(found.perSecond)} (exact: ${Math.round(exac
 recall@${neighbourCount}               ${recall.toFixed(4)} against exact search
 named by neighbours     ${(100 * named).toFixed(1)} % of ${heldOut.size} held-out digits
 `)
-  await vearchctl('meta', 'show')
-  await vearchctl('partitions', 'list')
+  await cluster.vearchctl('meta', 'show')
+  await cluster.vearchctl('partitions', 'list')
   if (recall < recallWanted) throw new Error(`recall ${recall.toFixed(4)} is below ${recallWanted}`)
 }
 
