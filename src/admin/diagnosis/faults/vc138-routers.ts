@@ -42,7 +42,7 @@ export const vc138 = doctorCheck({
       return [{severity: 'critical', subject: ofCluster, message, evidence: [records], next, health: outage(none)}]
     }
     const silent = routerFaults(snapshot).map(
-      ({address, detail, noAnswer, source}): Found => ({
+      ({address, noAnswer, noAnswer: {detail}, source}): Found => ({
         severity: isCritical ? 'critical' : 'warning',
         subject: ofRouter(address),
         health: isCritical

@@ -82,8 +82,7 @@ export function leadAloneCommand(observed: ObservedPartition, snapshot: ClusterS
 
 /** The port has to be tried from a machine that does not reach it. */
 export function blockedPortCommand({node, from: [source]}: BlockedPort, {metadata}: ClusterSnapshot): string {
-  const ip = metadata.servers.get(source)?.value.ip
-  return `vearchctl node ping ${node}${ip === undefined ? '' : `  # on ${ip}`}`
+  return on(metadata.servers.get(source)?.value.ip ?? '', `vearchctl node ping ${node}`)
 }
 
 /** The command that shows why replicas store nothing new, or get nothing from their leader; null if all do. */

@@ -40,12 +40,6 @@ export function startCommand(
   return place.machine === '' || successorAtAddress(metadata, id) !== null ? null : start(started, place)
 }
 
-/** The command that shows which program has the RPC port of a server that is down; null if no record has its address. */
-function portHolderCommand(id: NodeId, {metadata}: Pick<ClusterSnapshot, 'metadata'>): string | null {
-  const place = lastKnown(id, metadata)
-  return place === undefined ? null : portHolder(place.rpc_port, place.ip)
-}
-
 /** The command that restarts a server that runs. `isForced` is for one without which partitions lose their majority meanwhile. */
 export function restartCommand(
   id: NodeId,
@@ -112,12 +106,13 @@ function inNewDirectory(command: string, used: string | undefined): string {
  */
 export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
   const start = startCommand(node, snapshot)
-  if (start === null) return nextForFailed(node, snapshot)
+  const place = lastKnown(node, snapshot.metadata)
+  if (start === null || place === undefined) return nextForFailed(node, snapshot)
   switch (absenceOf(node, snapshot)) {
     case 'starting':
       return 'vearchctl health --wait ok --timeout 10m'
     case 'displaced':
-      return portHolderCommand(node, snapshot) ?? start
+      return portHolder(place.rpc_port, place.ip)
     case 'expired':
       return 'vearchctl doctor VC152'
     case 'stuck':
@@ -125,7 +120,7 @@ export function returnCommand(node: NodeId, snapshot: ClusterSnapshot): string {
       if (!wasAskedAgain(node, snapshot)) return `vearchctl node ping ${node}`
       return startCommand(node, snapshot, endAndStartAgain) ?? start
     case 'withoutLease':
-      return `vearchctl master etcd status${start.slice(start.lastIndexOf('  #'))}`
+      return on(place.ip, 'vearchctl master etcd status')
     case 'storeFull':
       return 'vearchctl master etcd compact --reclaim'
     default:

@@ -2,7 +2,7 @@ import type {PartitionId} from '../../../entity/ids.js'
 import {everyPartition, partitionChangeUnderWay} from '../../../entity/partition-change.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import type {Space} from '../../../entity/space.js'
+import {isBeingCreated, type Space} from '../../../entity/space.js'
 import {CodedError, paramError} from '../../../errors/coded-error.js'
 import {texts} from '../../messages/message.js'
 import type {StoredRecord} from '../../session/records/metadata.js'
@@ -41,7 +41,7 @@ export function whySpace(snapshot: ClusterSnapshot, space: StoredRecord<Space>):
     .filter(({id, state}) => state !== 'ok' || hasFault(id))
     .sort((a, b) => partitionStates.indexOf(a.state) - partitionStates.indexOf(b.state))
   const because: Cause[] = []
-  if (version <= 1 && enabled !== true) because.push(cause(say('why.space.creating'), {next: 'vearchctl locks list'}))
+  if (isBeingCreated(space.value)) because.push(cause(say('why.space.creating'), {next: 'vearchctl locks list'}))
   if (change !== null) {
     const made = change.partitions.map(({id}) => id)
     because.push(cause(say('why.space.changing', {made, replaces: change.replaces ?? []})))

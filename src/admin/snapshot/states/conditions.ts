@@ -4,7 +4,7 @@
  */
 
 import type {NodeId} from '../../../entity/ids.js'
-import {type Answer, isNotResponding, type NoAnswer, routerAddressOf, type Source} from '../answer.js'
+import {type Answer, isNotResponding, masterUrlOf, type NoAnswer, routerAddressOf, type Source} from '../answer.js'
 import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../cluster-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../observed-partition.js'
 import {isServing, nodesReporting, running, unconfirmedBy} from '../replica-facts.js'
@@ -14,9 +14,6 @@ import {registeredMaster} from './registered-master.js'
 /** A router whose record is there and which does not serve. */
 export interface RouterFault {
   readonly address: string
-  readonly detail: string
-  /** False if it only was late, which a busy machine explains as well. */
-  readonly isCertain: boolean
   readonly noAnswer: NoAnswer
   readonly source: Source
 }
@@ -28,10 +25,8 @@ export function processFault(answer: Answer<unknown>): NoAnswer | null {
 
 export function routerFaults({routers}: Pick<ClusterSnapshot, 'routers'>): RouterFault[] {
   return [...routers].flatMap(([ip, answer]): RouterFault[] => {
-    const fault = processFault(answer)
-    if (fault === null) return []
-    const address = routerAddressOf(ip, answer)
-    return [{address, detail: fault.detail, isCertain: fault.reason !== 'late', noAnswer: fault, source: answer.source}]
+    const noAnswer = processFault(answer)
+    return noAnswer === null ? [] : [{address: routerAddressOf(ip, answer), noAnswer, source: answer.source}]
   })
 }
 
@@ -40,7 +35,8 @@ export function routerFaults({routers}: Pick<ClusterSnapshot, 'routers'>): Route
  * server, as with a snapshot file, nothing is known of routers either; nor of new ones while the records are old.
  */
 export function lacksRouters(snapshot: ClusterSnapshot): boolean {
-  const dead = routerFaults(snapshot).filter(({isCertain}) => isCertain)
+  // A busy machine explains a late answer as well.
+  const dead = routerFaults(snapshot).filter(({noAnswer}) => noAnswer.reason !== 'late')
   const isAnswered = hasNodeReports(snapshot) || snapshot.masters.some(({answered}) => answered)
   if (!isAnswered || dead.length < snapshot.routers.size || areRecordsOld(snapshot)) return false
   for (const observed of snapshot.partitions.values()) if (isServing(observed)) return true
@@ -50,7 +46,7 @@ export function lacksRouters(snapshot: ClusterSnapshot): boolean {
 /** Whether no router has answered, and one of them may only be busy. Nobody knows then whether clients are served. */
 export function areRoutersLate(snapshot: ClusterSnapshot): boolean {
   const faults = routerFaults(snapshot)
-  return faults.length === snapshot.routers.size && faults.some(({isCertain}) => !isCertain)
+  return faults.length === snapshot.routers.size && faults.some(({noAnswer}) => noAnswer.reason === 'late')
 }
 
 type AccountSources = Pick<ClusterSnapshot, 'metadata' | 'store' | 'config' | 'masters'>
@@ -87,11 +83,9 @@ type StoreSources = Pick<ClusterSnapshot, 'store' | 'masters' | 'metadata'>
  * its master is left out, because that is the master's fault, and so is every silent one while etcd itself does not respond.
  */
 export function storeErrors({store, masters, metadata}: StoreSources): StoreErrors[] {
-  const silentMasters = masters.flatMap(({source, ...answer}) =>
-    source.from === 'master' && !answer.answered && isNotResponding(answer.noAnswer)
-      ? registeredMaster(source.master, 'api_port', metadata)
-      : [],
-  )
+  const silentMasters = masters
+    .filter((answer) => !answer.answered && isNotResponding(answer.noAnswer))
+    .map((answer) => registeredMaster(masterUrlOf(answer), 'api_port', metadata))
   const isStoreSilent = !store.answered && isNotResponding(store.noAnswer)
   const found = new Map<string, StoreErrors>()
   // To a master that is cut off, all other members look silent. Its report counts only if no other master sees a fault.
