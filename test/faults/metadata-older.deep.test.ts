@@ -38,6 +38,8 @@ test('etcd is restored to an earlier time: one finding says so, and its command 
   await server?.process.end()
   server?.process.start()
   await operator.says(['why', 'node', '1'], /node 1 is up/)
+  // This asks no server for its replicas, so it must not replace the copy that the advice names.
+  await operator.does('node', 'logs', 'm1')
   await operator.says(['doctor'], /VC153 /)
   await server?.process.end()
   await operator.says(['why', 'node', '1'], /node 1 is down|not registered/)

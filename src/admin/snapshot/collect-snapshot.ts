@@ -143,12 +143,12 @@ async function observe(
     const formerServers = async (records: Metadata) =>
       isVearch(records) ? (await import('./former-records.js')).formerServers(session, metadata, records) : undefined
     const collected = await collect({...sources, metadata: reading, formerServers, ...timeout}, limits)
-    const snapshot = mayLackRecords(collected) ? await withHistory(collected, session, metadata) : collected
+    const snapshot = mayLackRecords(collected, session) ? await withHistory(collected, session, metadata) : collected
     if (snapshot.metadata.bytes === 0 && canUseRemembered && metadataLoss(snapshot) === null) {
       const {absentCluster} = await import('../session/absent-cluster.js')
       throw await absentCluster(metadata)
     }
-    await reading.save(session, {isWhole: isWhole(snapshot)})
+    await reading.save(session, {isWhole: isWhole(snapshot, session)})
     if (lostSpaces(snapshot).length === 0) return snapshot
     const {formerSpaceNames} = await import('./former-records.js')
     return {...snapshot, spaceNames: await formerSpaceNames(session, metadata)}
@@ -179,20 +179,26 @@ function retryTimeoutMs({options, leftMs}: Session): number {
   return Math.min(options.nodeTimeoutMs, (leftMs ?? Number.POSITIVE_INFINITY) - reserveMs)
 }
 
-function mayLackRecords(snapshot: ClusterSnapshot): boolean {
+function mayLackRecords(snapshot: ClusterSnapshot, session: Session): boolean {
   const {spaces, partitions} = snapshot.metadata
-  if (spaces.size + partitions.size === 0 || isServerAway(snapshot)) return true
+  if (spaces.size + partitions.size === 0 || isServerAway(snapshot, session)) return true
   return unrecordedPartitions(snapshot).length > 0 || [...snapshot.partitions.values()].some(isForgotten)
 }
 
-function isServerAway({nodes, failedNodes}: ClusterSnapshot): boolean {
-  return failedNodes.size > 0 || [...nodes.values()].some((one) => !one.answered && isNotResponding(one.noAnswer))
+/**
+ * Whether a server may hold replicas that the snapshot does not show. Only its own answer names the closed ones; a master's does not.
+ * If no command can get that answer, its lack does not count, because the copy would never be replaced after a space was deleted.
+ */
+function isServerAway({metadata, nodes, failedNodes}: ClusterSnapshot, session: Session): boolean {
+  const answers = [...nodes.values()]
+  if (failedNodes.size > 0 || answers.some((one) => !one.answered && isNotResponding(one.noAnswer))) return true
+  return namesServers(session) && !isVearch(metadata) && answers.some((one) => !one.answered || !one.value.identity)
 }
 
 /** Whether every record can be read, and none is missing of a server, of a database, of a space, or of a partition that a server may hold. */
-function isWhole(snapshot: ClusterSnapshot): boolean {
+function isWhole(snapshot: ClusterSnapshot, session: Session): boolean {
   if (snapshot.metadata.formerServers !== undefined) return false
-  const isAway = isServerAway(snapshot)
+  const isAway = isServerAway(snapshot, session)
   const former = (snapshot.former?.partitions ?? []).map((id) => snapshot.partitions.get(id))
   if (former.some((observed) => (observed === undefined ? isAway : isForgotten(observed)))) return false
   const isMissingNone = strandedPartitions(snapshot).length === 0 && metadataLoss(snapshot) === null
