@@ -20,6 +20,7 @@ import {
   type ObservedPartition,
   type ObservedReplica,
   type SpaceListing,
+  votingReplicas,
 } from './observed-partition.js'
 
 export interface ListedPartition extends ObservedPartition {
@@ -122,9 +123,10 @@ export function rescueCommand(observed: ObservedPartition): string | null {
   return `vearchctl partitions move ${observed.id} --from ${open.node}`
 }
 
-/** The replicas that can be copied from. */
+/** The replicas that can be copied from. One that is being added has the documents only when it votes. */
 export function soundReplicas(observed: ObservedPartition): readonly ObservedReplica[] {
-  return running(observed).filter(({info}) => info.error === undefined)
+  const votes = (node: NodeId) => observed.raft?.members.includes(node) || votingReplicas(observed).includes(node)
+  return running(observed).filter(({node, info}) => !info.error && (node !== observed.change?.add || votes(node)))
 }
 
 /** The replicas that a node actually holds according to any source, not only those that are intended. */

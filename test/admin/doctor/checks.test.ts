@@ -1410,6 +1410,18 @@ test('a full server passes on what others can lead, and has to give up an only r
   )
 })
 
+test('the last copy stays in danger while the replica that takes its place is being filled', () => {
+  const rescuing = fixture((cluster) => {
+    cluster.keepOnly(1, 1)
+    cluster.deleteOpenFiles(1, 1)
+    cluster.beginMove(1, {from: 1, to: 4})
+  })
+  expect(findingsOf(checkOf('VC137'), rescuing)).toMatchObject([
+    {severity: 'critical', message: {id: 'VC137.lastOpen'}, next: 'vearchctl why partition 1'},
+  ])
+  expect(healthOf(rescuing).reasons.map(({id}) => id)).toContain('health.lastOpen')
+})
+
 test('a recorded leader without a replica is not advised a repair while nobody leads', () => {
   const leaderless = fixture((cluster) => {
     cluster.editPartition(1, {leader_name: 4})

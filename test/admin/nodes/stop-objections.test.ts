@@ -31,6 +31,16 @@ const rows: readonly [what: string, change: (cluster: ClusterFixture) => void, g
     },
     ['last-copy'],
   ],
+  [
+    'the only replica, whose files were deleted, while a new one is being filled',
+    (cluster) => {
+      cluster.keepOnly(3, 1)
+      cluster.deleteOpenFiles(3, 1)
+      cluster.beginMove(1, {from: 3, to: 4})
+      cluster.raft(4, 1, {Leader: 3})
+    },
+    ['last-copy'],
+  ],
 ]
 
 test.each(rows)('stopping a server that has %s', (_, change, guards) => {

@@ -35,7 +35,7 @@ export const vc137 = doctorCheck({
           message: messageOf(observed, replica, isLast),
           evidence: [evidence(replica.source, {error: replica.info.error ?? ''})],
           next:
-            rescueCommand(observed) ??
+            (observed.change === null ? rescueCommand(observed) : null) ??
             replicaRemedy(observed, replica, snapshot) ??
             (isLast ? `vearchctl why partition ${observed.id}` : `vearchctl repair VC137 ${observed.id}`),
         }
