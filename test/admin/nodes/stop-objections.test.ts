@@ -41,6 +41,14 @@ const rows: readonly [what: string, change: (cluster: ClusterFixture) => void, g
     },
     ['last-copy'],
   ],
+  [
+    'the only replica, and could not be asked',
+    (cluster) => {
+      cluster.keepOnly(3, 1)
+      cluster.metadataOnly()
+    },
+    ['quorum'],
+  ],
 ]
 
 test.each(rows)('stopping a server that has %s', (_, change, guards) => {

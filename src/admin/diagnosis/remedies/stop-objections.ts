@@ -2,9 +2,10 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {counted} from '../../messages/message.js'
 import type {Objection} from '../../session/changes/proposal.js'
-import {type ClusterSnapshot, isAlive, isUnreachable} from '../../snapshot/cluster-snapshot.js'
+import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, type ObservedPartition} from '../../snapshot/observed-partition.js'
-import {hasOnlyOpenFiles, hasReport, lastOpenReplica} from '../../snapshot/replica-facts.js'
+import {hasOnlyOpenFiles, lastOpenReplica} from '../../snapshot/replica-facts.js'
+import {contactWith} from '../../snapshot/states/node-state.js'
 
 /** The partitions that have a majority of serving replicas now, and none while these nodes are stopped. */
 export function partitionsLostWithout(snapshot: ClusterSnapshot, nodes: readonly NodeId[]): ObservedPartition[] {
@@ -17,9 +18,10 @@ export function partitionsLostWithout(snapshot: ClusterSnapshot, nodes: readonly
   })
 }
 
+/** A server with a lease that could not be asked counts as serving, so that the lack of answers disables no guard. */
 function isServedBy(node: NodeId, {replicas}: ObservedPartition, snapshot: ClusterSnapshot): boolean {
-  if (!isAlive(snapshot, node) || isUnreachable(snapshot, node)) return false
-  if (!hasReport(snapshot, node)) return true
+  const contact = contactWith(node, snapshot)
+  if (contact !== 'up') return contact === 'notAsked'
   const replica = replicas.get(node)
   return replica?.info != null && (!replica.info.error || hasOnlyOpenFiles(replica))
 }
