@@ -248,10 +248,11 @@ export function isHalfRestored(observed: ObservedPartition): boolean {
   return observed.raft?.leader == null && observed.change === null && countsOthers
 }
 
+/** A replica that is not open reports 0 documents, so the others count if it is the last known leader. */
 export function docsOf(observed: ObservedPartition): number | null {
   const leader = leaderOf(observed)
   const ofLeader = leader === null ? null : observed.replicas.get(leader)?.info
-  if (ofLeader != null) return ofLeader.doc_num
+  if (ofLeader != null && !ofLeader.error) return ofLeader.doc_num
   const reported = [...observed.replicas.values()].flatMap(({info}) => (info === null ? [] : [info.doc_num]))
   return reported.length === 0 ? null : Math.max(...reported)
 }

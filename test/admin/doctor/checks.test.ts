@@ -1410,6 +1410,15 @@ test('a full server passes on what others can lead, and has to give up an only r
   )
 })
 
+test('a recorded leader that cannot open its replica does not make the partition look emptied', () => {
+  const closed = fixture((cluster) => {
+    const {raft_status: _, ...info} = infoOf(1, 1, {leader: 1, members: []})
+    cluster.putInfo(1, {...info, doc_num: 0, error: 'EACCES: permission denied'})
+    for (const node of [2, 3]) cluster.raft(node, 1, {Leader: 0})
+  })
+  expect(findingsOf(checkOf('VC144'), closed)).toEqual([])
+})
+
 test('the last copy stays in danger while the replica that takes its place is being filled', () => {
   const rescuing = fixture((cluster) => {
     cluster.keepOnly(1, 1)
