@@ -1410,6 +1410,24 @@ test('a full server passes on what others can lead, and has to give up an only r
   )
 })
 
+test('a full server is advised no move without a target, and no deletion for want of memory', () => {
+  const nextFor = (change: Change) => {
+    const alone = fixture((cluster) => {
+      for (const partition of [1, 2]) cluster.keepOnly(1, partition)
+      cluster.editPartition(1, {resourceExhausted: true})
+      change(cluster)
+    })
+    return findingsOf(checkOf('VC123'), alone).map(({next}) => next)
+  }
+  const fillSingleServer: Change = (cluster) => {
+    cluster.stats.set(1, {...statsOf(1, 0.4), fs: statsOf(1, 0.95).fs})
+    for (const node of [2, 3, 4]) cluster.fail(node, {recorded: false})
+  }
+  expect(new Set(nextFor(fillSingleServer))).toEqual(new Set(['vearchctl partitions disk --node 1']))
+  const fillMemory: Change = (cluster) => cluster.stats.set(1, {...statsOf(1, 0.4), mem: statsOf(1, 0.95).mem})
+  expect(nextFor(fillMemory)).toEqual(['vearchctl partitions move 1 --from 1', 'vearchctl node stats 1'])
+})
+
 test('a recorded leader that cannot open its replica does not make the partition look emptied', () => {
   const closed = fixture((cluster) => {
     const {raft_status: _, ...info} = infoOf(1, 1, {leader: 1, members: []})

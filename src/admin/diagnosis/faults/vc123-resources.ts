@@ -4,8 +4,15 @@ import {percent, texts} from '../../messages/message.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
-import {blockingWrites, fullResources, isLimitLow, refusingServers} from '../../snapshot/states/conditions.js'
+import {
+  blockingWrites,
+  fullResources,
+  isLimitLow,
+  type ResourceUse,
+  refusingServers,
+} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, ofNode, ofPartition, recordEvidence} from '../finding.js'
+import {Candidates} from '../placement/candidates.js'
 import {neededRestart} from '../remedies/server-commands.js'
 
 const say = texts({
@@ -60,7 +67,7 @@ export const vc123 = doctorCheck({
         evidence: [evidence({from: 'node', node, question: 'stats'}, says)],
         next: isLimitLow(use)
           ? raisedLimit(node, snapshot)
-          : ((isOver ? unblocking(node, snapshot) : null) ?? usageOf(node, resource)),
+          : ((isOver ? unblocking(use, snapshot) : null) ?? usageOf(node, resource)),
       }
     }
     for (const {id, record} of snapshot.partitions.values()) {
@@ -75,10 +82,7 @@ export const vc123 = doctorCheck({
             ? say('VC123.closed', {leader})
             : say(`VC123.${use.resource}Closed`, {leader, used: percent(use.share), limit: percent(use.limit)}),
         evidence: [recordEvidence(record, {resourceExhausted: true})],
-        next:
-          use !== undefined && isLimitLow(use)
-            ? raisedLimit(use.node, snapshot)
-            : `vearchctl partitions disk${leader ? ` --node ${leader}` : ''}`,
+        next: use !== undefined && isLimitLow(use) ? raisedLimit(use.node, snapshot) : usageOf(leader, use?.resource),
       }
     }
   },
@@ -86,19 +90,20 @@ export const vc123 = doctorCheck({
 
 /**
  * A leader on a full server refuses its partition's writes. Another replica can take them; the only one has to move. Null if the
- * server leads nothing, or if even its log has no room: only free space is sure to help then.
+ * server leads nothing, if no other can take a replica, or if even its log has no room: only free space is sure to help then.
  */
-function unblocking(node: NodeId, snapshot: ClusterSnapshot): string | null {
+function unblocking({node, resource}: ResourceUse, snapshot: ClusterSnapshot): string | null {
   const serving = [...snapshot.partitions.values()].filter((one) => one.listing !== null && hasLeader(one, snapshot))
   if (serving.some((observed) => blockingWrites(observed).includes(node))) return null
   const led = serving.filter((observed) => leaderOf(observed) === node)
   if (led.some((observed) => intendedReplicas(observed).length > 1)) {
     return `vearchctl partitions transfer-leader --from ${node}`
   }
-  const [only] = led
-  // The move alone frees nothing, because it leaves a copy.
-  const clear = `vearchctl partitions quarantine clear --node ${node}`
-  return only === undefined ? null : `vearchctl partitions move ${only.id} --from ${node} && ${clear}`
+  const candidates = new Candidates(snapshot)
+  const only = led.find((observed) => candidates.forReplica(observed, node).length > 0)
+  // The move alone frees no disk space, because it leaves a copy.
+  const clear = resource === 'disk' ? ` && vearchctl partitions quarantine clear --node ${node}` : ''
+  return only === undefined ? null : `vearchctl partitions move ${only.id} --from ${node}${clear}`
 }
 
 function stuckOn(node: NodeId, {partitions}: ClusterSnapshot): PartitionId[] {
@@ -113,6 +118,7 @@ function raisedLimit(node: NodeId, snapshot: ClusterSnapshot): string {
   return `${set} && ${neededRestart(node, snapshot)}`
 }
 
-function usageOf(node: NodeId, resource: 'disk' | 'memory'): string {
-  return resource === 'disk' ? `vearchctl partitions disk --node ${node}` : `vearchctl node stats ${node}`
+function usageOf(node: NodeId | null, resource?: ResourceUse['resource']): string {
+  if (resource === 'memory') return `vearchctl node stats ${node}`
+  return `vearchctl partitions disk${node === null ? '' : ` --node ${node}`}`
 }
