@@ -48,8 +48,9 @@ export async function masterReport(
       return {data: []}
     }
     const askStats = () => get('/members/stats').catch(() => null)
-    const [{data, clockMs = null}, members, stats, pinged] = await Promise.all([
-      get('/'),
+    const [{data, aheadMs}, members, stats, pinged] = await Promise.all([
+      // The clocks are compared at once, because the other answers may take until their timeout.
+      get('/').then(({data, clockMs}) => ({data, aheadMs: clockMs == null ? null : clockMs - clock.wallMs()})),
       get('/members').catch(unlessRefused),
       askStats(),
       get('/servers/unreached').catch(() => null),
@@ -57,7 +58,6 @@ export async function masterReport(
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
     const version = isObject(data.version) ? String(data.version.build_version ?? '') : ''
-    const aheadMs = clockMs === null ? null : clockMs - clock.wallMs()
     const memberErrors = memberErrorsIn((stats ?? (isStoreUp ? await askStats() : null))?.data)
     const report = {cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}
     const unreached = unreachedIn(pinged?.data)

@@ -9,7 +9,7 @@ import {join} from 'node:path'
 import {afterEach, beforeEach, expect, test} from 'vitest'
 import {otherSignkey} from '../../../src/admin/snapshot/answer.js'
 import {collect, type SnapshotSources} from '../../../src/admin/snapshot/collect.js'
-import type {MasterSource} from '../../../src/admin/snapshot/master-answers.js'
+import {type MasterSource, masterReport} from '../../../src/admin/snapshot/master-answers.js'
 import {metadataSource} from '../../../src/admin/snapshot/metadata-source.js'
 import {type NodeId, nodeId, partitionId} from '../../../src/entity/ids.js'
 import type {Server} from '../../../src/entity/server.js'
@@ -59,6 +59,17 @@ test('a healthy server reports its partitions and the statistics of its machine'
   expect(answer?.answered === true && answer.value.partitions.map(({pid}) => pid)).toEqual([7])
   expect(leases.answered && [...leases.value.values()]).toEqual([expect.any(Number)])
   expect(status).toMatchObject({answered: true, value: {backend: 'embedded'}})
+})
+
+test('the clock of a master is compared when it answers, however long its other answers take', async () => {
+  let wallMs = 1_000_000
+  const get = async (path: string) => {
+    if (path === '/') return {data: {name: 'vearch'}, clockMs: wallMs}
+    await env.clock.sleep(10)
+    wallMs += 15_000
+    return {data: []}
+  }
+  expect(await masterReport('http://m1', get, {wallMs: () => wallMs}, true)).toMatchObject({value: {aheadMs: 0}})
 })
 
 test('dead and frozen servers delay a snapshot by a single timeout, and do not affect the other answers', async () => {
