@@ -1449,6 +1449,11 @@ test('the last copy stays in danger while the replica that takes its place is be
   expect(healthOf(rescuing).reasons.map(({id}) => id)).toContain('health.lastOpen')
 })
 
+test('a router that an upgrade has left out counts as another version', () => {
+  const left = fixture((cluster) => cluster.routers.set('10.0.0.8', routerAnswer('10.0.0.8', {version: '3.4.0'})))
+  expect(findingsOf(checkOf('VC128'), left)).toMatchObject([{message: {parameters: {versions: ['3.4.0', '3.5.2']}}}])
+})
+
 test('a recorded leader without a replica is not advised a repair while nobody leads', () => {
   const leaderless = fixture((cluster) => {
     cluster.editPartition(1, {leader_name: 4})

@@ -12,14 +12,14 @@ export const vc128 = doctorCheck({
   title: 'versions differ',
   explanation: 'Different versions are fine during an upgrade. Finish the upgrade: running them permanently is a risk.',
   needs: ['metadata', 'masters'],
-  *check({metadata, masters}) {
+  *check({metadata, masters, routers}) {
     const firstOf = new Map<string, Evidence>()
     for (const record of metadata.servers.values()) {
       const version = record.value.version?.build_version ?? ''
       if (version !== '' && !firstOf.has(version))
         firstOf.set(version, recordEvidence(record, {build_version: version}))
     }
-    for (const answer of masters) {
+    for (const answer of [...masters, ...routers.values()]) {
       if (!answer.answered || answer.value.version === '' || firstOf.has(answer.value.version)) continue
       firstOf.set(answer.value.version, evidence(answer.source, {build_version: answer.value.version}))
     }
