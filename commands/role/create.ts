@@ -1,4 +1,4 @@
-import {assignments, createRole} from '../../src/admin/topics/entities/requests.js'
+import {createRole, singleAssignments} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {roleFlags, roleSettings} from '../../src/cli/flags/role-flags.js'
 import {string} from '../../src/cli/parameters/args.js'
@@ -18,7 +18,7 @@ export default class RoleCreate extends RequestCommand<typeof RoleCreate> {
   }
 
   async run() {
-    const granted = Object.entries(assignments(this.flags.grant)).map(([resource, privilege]) => [
+    const granted = Object.entries(singleAssignments(this.flags.grant)).map(([resource, privilege]) => [
       resource,
       String(privilege),
     ])

@@ -1,4 +1,4 @@
-import {assignments, changePrivileges} from '../../src/admin/topics/entities/requests.js'
+import {changePrivileges, singleAssignments} from '../../src/admin/topics/entities/requests.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
 import {string} from '../../src/cli/parameters/args.js'
 
@@ -15,6 +15,6 @@ export default class RoleGrant extends RequestCommand<typeof RoleGrant> {
 
   async run() {
     const [, ...words] = this.argvWords
-    return this.ask(changePrivileges(this.args.name, 'Grant', assignments(words)))
+    return this.ask(changePrivileges(this.args.name, 'Grant', singleAssignments(words)))
   }
 }

@@ -1,4 +1,4 @@
-import {assignments, createKey} from '../../src/admin/topics/entities/requests.js'
+import {createKey, singleAssignments} from '../../src/admin/topics/entities/requests.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {duration} from '../../src/cli/flags/value-flags.js'
 import {fieldColumns, shown, viewOf} from '../../src/cli/output/view.js'
@@ -29,7 +29,7 @@ export default class UserCreateKey extends BaseCommand<typeof UserCreateKey> {
     const {role, expires, only} = this.flags
     const request = createKey(this.args.name, role, {
       ...(expires !== undefined && {expires_in_seconds: Math.ceil(expires / 1_000)}),
-      ...(only && {filter: assignments(only)}),
+      ...(only && {filter: singleAssignments(only)}),
     })
     return this.carryOut(requestPlan([request]), async (writer) => {
       const sent = await sendRequests(this.session, writer, [request])

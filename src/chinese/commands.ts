@@ -270,6 +270,7 @@ export const commandsChinese = {
   'nothing was changed': '未作任何更改',
   'example: for p in $_ : partitions show $p': '例如：for p in $_ : partitions show $p',
   'the value {} would be taken for a flag; write -- before the variable': '值 {0} 会被当作选项；请在变量前写 --',
+  'a name has two values in {}': '{0} 中有一个名称具有两个值',
   'a context cannot store --{}': '上下文不能保存 --{0}',
   '{} has no dry run': '{0} 不支持试运行',
   'a patch has every difference, so it takes no --filter or --limit':

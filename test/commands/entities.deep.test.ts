@@ -210,6 +210,7 @@ describe('commands for entities', () => {
     const refused = [
       'role grant reader ResourceSpaces=ReadOnly',
       'role grant reader ResourceSpace',
+      'role grant reader ResourceDB=ReadOnly ResourceDB=WriteOnly',
       'role revoke nobody ResourceSpace',
     ]
     for (const words of refused) expect((await command(words, '-y')).code, words).toBeGreaterThan(0)

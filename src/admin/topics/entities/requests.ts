@@ -159,6 +159,13 @@ export function assignments(words: readonly string[]): Record<string, unknown> {
   )
 }
 
+/** As `assignments`, for rights: of two values for one key, the first must not be dropped without a word. Errors: USAGE. */
+export function singleAssignments(words: readonly string[]): Record<string, unknown> {
+  const assigned = assignments(words)
+  if (Object.keys(assigned).length === new Set(words).size) return assigned
+  throw misuse(sentence`a name has two values in ${words.join(' ')}`)
+}
+
 function valueIn(text: string): unknown {
   try {
     return parseJson(text)
