@@ -46,7 +46,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
   protected override timeoutMs = 60_000
 
   async run() {
-    const {from, 'of-cluster': cluster = null, 'backup-version': version = null, replicas = null} = this.flags
+    const {from, 'of-cluster': cluster, 'backup-version': version, replicas} = this.flags
     const storage = await namedStorage(from, this.flags, this.env, this.environment)
     const {store} = storage
     const {requestPlan, sendRequests} = await import('../../src/admin/topics/entities/master-request.js')
@@ -59,7 +59,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const refusals: CodedError[] = []
     const needsVersion = storage.isPlainBucket && (await this.session.isVearch())
     for (const {source, space} of wanted) {
-      const stored = {...source, cluster: cluster ?? (await this.session.cluster()), version}
+      const stored = {...source, cluster: cluster ?? (await this.session.cluster()), version: version ?? null}
       // Of a whole db, a space that did not exist at that time must not keep the others from being restored.
       const refusal = at === undefined || wanted.length === 1 ? null : await unrestorable(store, stored, at)
       if (refusal !== null) {

@@ -11,7 +11,7 @@
 import {Buffer} from 'node:buffer'
 import type {MasterConfig} from '../config/config.js'
 import {basicAuth} from '../entity/basic-auth.js'
-import {jsonOrNull} from '../entity/json.js'
+import {jsonOrNull, withoutUndefined} from '../entity/json.js'
 import type {Env} from '../env/env.js'
 import {CodedError} from '../errors/coded-error.js'
 import {etcdUnreachable} from '../errors/codes.js'
@@ -110,8 +110,7 @@ export class MasterProxy {
       method,
       headers: {
         'content-type': 'application/json',
-        ...(authorization === undefined ? {} : {authorization}),
-        ...(requestId === undefined ? {} : {'x-request-id': requestId}),
+        ...withoutUndefined({authorization, 'x-request-id': requestId}),
       },
       body: body.length === 0 ? null : body,
       timeoutMs,

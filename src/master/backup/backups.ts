@@ -13,7 +13,7 @@ import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
 import {addToIndex} from '../../backup/version-index.js'
 import type {BackupStorage, PartitionSummary, SpaceBackup} from '../../entity/backup.js'
-import {encodeJson, stringifyJson} from '../../entity/json.js'
+import {encodeJson, stringifyJson, withoutUndefined} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
@@ -159,8 +159,7 @@ export class Backups {
   ): Promise<Pick<SpaceBackup, 'space' | 'partitions'>> {
     const {version: _, ...source} = name
     const {storage, isFull, bytesPerSecond} = request
-    const rate = bytesPerSecond === undefined ? {} : {bytesPerSecond}
-    const asked = {storage, source, mark: schemaKey(name), isFull, ...rate}
+    const asked = {storage, source, mark: schemaKey(name), isFull, ...withoutUndefined({bytesPerSecond})}
     const blocks = blocksIn(openObjectStore(storage, {...this.env, signal: call.signal}), name)
     let uneven: string[] = []
     for (let round = 1; round <= roundsMax; round++) {

@@ -43,10 +43,10 @@ export function backupRequest({db, space}: SpaceName, storage: NamedStorage, cho
 }
 
 interface RestoreChoices {
-  readonly cluster: string | null
+  readonly cluster: string | undefined
   readonly source: SpaceName
-  readonly version: string | null
-  readonly replicas: number | null
+  readonly version: string | undefined
+  readonly replicas: number | undefined
   /** Seconds since the epoch. */
   readonly at?: number | undefined
 }
@@ -56,7 +56,7 @@ export function restoreRequest(target: SpaceName, storage: NamedStorage, from: R
   const when = at === undefined ? '' : ` as it was at ${secondText(at)}`
   const {destination, needs} = usingStorage(
     storage,
-    replicas !== null || source.db !== target.db || source.space !== target.space,
+    replicas !== undefined || source.db !== target.db || source.space !== target.space,
   )
   return {
     action: 'backup restore',
@@ -65,10 +65,7 @@ export function restoreRequest(target: SpaceName, storage: NamedStorage, from: R
     path: `/backup${spacePath(target.db, target.space)}`,
     body: {
       ...{command: 'restore', source_db_name: source.db, source_space_name: source.space, ...storage.body},
-      ...(cluster === null ? {} : {source_cluster_name: cluster}),
-      ...(version === null ? {} : {version_id: version}),
-      ...(replicas === null ? {} : {replica_num: replicas}),
-      ...(at === undefined ? {} : {at}),
+      ...withoutUndefined({source_cluster_name: cluster, version_id: version, replica_num: replicas, at}),
     },
     destination,
     needs: at === undefined ? needs : ['scheduleBackups'],
