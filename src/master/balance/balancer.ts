@@ -3,7 +3,7 @@
  * carries out changes of replicas. It keeps nothing but clocks, so any master can go on.
  *
  * - It begins only when no server has come or gone, and nothing has been wrong or under way, for `auto_balance_time`.
- * - After the next calm, it deletes the copy that its move has left in quarantine. Otherwise a move would free no room.
+ * - Before its next step, it deletes the copy that its move has left in quarantine. Otherwise a move would free no room.
  * - If the load is uneven and no step succeeds for long, a notice says why.
  * - It leaves the cluster as it is for a day after an operator has placed a leader or a replica, or has cancelled a move.
  */
