@@ -22,7 +22,7 @@ export default class ContextCreate extends BaseCommand<typeof ContextCreate> {
 
   async run() {
     const {name} = this.args
-    // Without these, the context would lead to the live cluster.
+    // A context has no field for these flags, so it would silently point to the live cluster.
     const lost = ['snapshot', 'at'].find((flag) => this.typedFlags.has(flag))
     if (lost !== undefined) throw misuse(sentence`a context cannot store --${lost}`)
     await this.contexts.create(name, {...this.typedContext(), ...(this.flags.protected ? {protected: true} : {})})

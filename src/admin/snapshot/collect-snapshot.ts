@@ -187,7 +187,8 @@ function mayLackRecords(snapshot: ClusterSnapshot, session: Session): boolean {
 
 /**
  * Whether a server may hold replicas that the snapshot does not show. Only its own answer names the closed ones; a master's does not.
- * If no command can get that answer, its lack does not count, because the copy would never be replaced after a space was deleted.
+ * That answer is not required of Vearch or of a session that cannot call servers, or the saved copy of the metadata would never be
+ * replaced after a space was deleted.
  */
 function isServerAway({metadata, nodes, failedNodes}: ClusterSnapshot, session: Session): boolean {
   const answers = [...nodes.values()]

@@ -56,7 +56,7 @@ export async function writeTextIndex(
     for (const file of merged) runs.push((await WordDictionary.open(file, lengths)).all())
     await mergeRuns(writer, [...runs, await sortedRun(last, lengths, pause)], lengths, pause)
   }
-  // A run that cannot be removed only takes space until the next start, so it keeps no other run and fails no index.
+  // Failures are ignored: a run that stays only takes space until the next start.
   const discard = (discarded: readonly BlockFile[]) =>
     Promise.allSettled(discarded.flatMap((file) => [file.close(), disk.remove(file.path)]))
   try {

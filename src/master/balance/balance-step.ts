@@ -114,8 +114,8 @@ export function replicaStep(
   const load = new Map<NodeId, number>()
   const loadOf = (node: NodeId) => load.get(node) ?? 0
   for (const {from, bytes} of held) load.set(from, loadOf(from) + weight(bytes, from))
-  // A large replica evens out disks fastest, and a small one evens out numbers most cheaply. The surplus comes first, or a new
-  // server would get all partitions of the smallest space.
+  // A large replica evens out disks fastest, and a small one evens out numbers most cheaply. The surplus (how many more replicas
+  // of the space a server has than the one with the fewest) comes first, or a new server would get all of the smallest space.
   held.sort((a, b) => (by === 'disk' ? b.bytes - a.bytes : b.surplus - a.surplus || a.bytes - b.bytes))
   held.sort((a, b) => loadOf(b.from) - loadOf(a.from))
   const labelOf = labelsOf(view, antiAffinity)

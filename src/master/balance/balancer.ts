@@ -42,6 +42,7 @@ export class Balancer {
   /** The steps that this master has taken since its start. */
   readonly steps = {leader: 0, replica: 0}
   readonly rounds: RepeatedRounds<void>
+  /** The finished moves whose copy in quarantine has been dealt with. */
   readonly #tidied = new WeakSet<ReplicaChange>()
   #calmSinceMs = 0
   #unevenSinceMs = 0
@@ -120,7 +121,7 @@ export class Balancer {
     await this.#endStall(call)
   }
 
-  /** The copy stays unless the server that took the replica has documents in it, because they may have been lost there. */
+  /** Keeps the copy if the new replica has no documents, because it may have lost them. */
   async #deleteCopy(change: ReplicaChange, stats: ReadonlyMap<NodeId, ServerStats>, call: Call): Promise<void> {
     const {dependencies} = this
     const {partition_id: partition, add, remove: node} = change

@@ -25,8 +25,8 @@ import type {CopyPosition} from './transfer-account.js'
 /** Limit on the documents of one read, which blocks writes. */
 const readMax = 64
 /**
- * A part ends after this many reads or bytes, as an answer counts them. Its documents are not counted, because a few that change all the time
- * would never fill it.
+ * A part ends after this many reads, or bytes as `DocumentSizes` measures them. Its documents are not counted, because a few that
+ * change all the time would never fill it.
  */
 const partReadsMax = 8
 const partBytesMax = 8 * 1024 * 1024

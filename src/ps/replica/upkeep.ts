@@ -7,7 +7,7 @@ const retryMs = 60_000
 
 /** One kind of background work of a partition: one task at a time, and a pause after a failure. */
 export class Upkeep {
-  /** The error of the last task, during the pause after it. */
+  /** The error of the last task; null again when the back-off after it is over. */
   lastFailure: Error | null = null
   #isRunning = false
   #failedAtMs = Number.NEGATIVE_INFINITY

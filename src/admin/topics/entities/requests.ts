@@ -159,7 +159,7 @@ export function assignments(words: readonly string[]): Record<string, unknown> {
   )
 }
 
-/** As `assignments`, for rights: of two values for one key, the first must not be dropped without a word. Errors: USAGE. */
+/** As `assignments`, but refuses two values for one key instead of keeping the last. Errors: USAGE. */
 export function singleAssignments(words: readonly string[]): Record<string, unknown> {
   const assigned = assignments(words)
   if (Object.keys(assigned).length === new Set(words).size) return assigned

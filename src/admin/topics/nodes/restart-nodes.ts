@@ -122,7 +122,7 @@ async function placesOfFile(session: Session, conf: string, snapshot: ClusterSna
   const places: StartPlace[] = []
   for (const [id, {value}] of snapshot.metadata.startedServers) {
     const place = value.conf === resolve(conf) ? await placeHere(value) : null
-    // A detached copy would run in the place of the unit's.
+    // A restart here would replace the process of the systemd unit by a detached one.
     if (place !== null && value.unit !== undefined) throw startedOtherwise(id, snapshot)
     if (place !== null) places.push({...place, conf})
   }
@@ -144,7 +144,7 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
       sentence`this command starts only the partition server again; stop the process and start all of its roles`,
     )
   }
-  // The words would start all of the processes, and fail at the ports of those that still run.
+  // Its command line would start all of the processes, and fail at the ports of those that still run.
   const count = words.find((_, at) => words[at - 1] === '--processes')
   if ((count === 'auto' ? availableParallelism() : Number(count)) > 1) {
     const detail = sentence`process ${running.pid} is one of --processes, and cannot be started alone`
