@@ -6,6 +6,7 @@
  * - Every answer has `X-Request-Id` and, unless the path is unknown or the server stops, the common envelope (`envelope.ts`).
  * - Every request has a deadline (`?timeout=` in milliseconds). When it passes, the client gets a 504 as soon as its
  *   body has arrived, the handler's signal is aborted, and a late result is dropped.
+ * - A request that has waited in its socket during a stall of this process is dropped if its client has given up.
  * - A request's state belongs to that request alone, and a handler that throws affects no other request.
  * - Authentication comes before the body, so a client without credentials cannot make this process hold one in memory.
  *   The body of a request for an unknown path is never read.
@@ -75,6 +76,7 @@ const keepAliveMs = 72_000
 const pathParameterLengthMax = 4_096
 /** How long a server that closes waits for answers under way. */
 export const closeGraceMs = 5_000
+const tickMs = 1_000
 
 const noRoute: RequestTarget = {route: null, params: {}, query: {}}
 
@@ -83,6 +85,8 @@ export class App {
   /** Called after each answer that was sent whole. */
   onAnswer: ((exchange: Exchange, ms: number) => void) | null = null
   isClosing = false
+  /** The time of the tick before the last. It is up to two ticks ago, and more until the second tick after a stall. */
+  #ranAtMs = 0
   readonly #guard: SiteGuard | null
   readonly #routes = findMyWay({
     ignoreTrailingSlash: true,
@@ -103,6 +107,14 @@ export class App {
     this.server.keepAliveTimeout = keepAliveMs
     this.server.on('timeout', (socket) => this.#closeIfIdle(socket))
     this.server.on('request', (request, response) => this.#routes.lookup(request, response))
+    this.#tick(options.clock.nowMs())
+  }
+
+  #tick(lastMs: number): void {
+    const {clock} = this.options
+    const nowMs = clock.nowMs()
+    this.#ranAtMs = lastMs
+    if (!this.isClosing) clock.after(tickMs, () => this.#tick(nowMs))
   }
 
   /** Parameters of the path are written as `:name`, and `*` stands for its rest. */
@@ -117,10 +129,9 @@ export class App {
     const exchange = new Exchange(request, response, requestId(request.headers['x-request-id'], random), target, clock)
     if (response.socket === null) closeWithConnection(request, response)
     const {onAnswer} = this
-    if (onAnswer !== null) {
-      const beganAtMs = clock.nowMs()
-      response.on('finish', () => onAnswer(exchange, clock.nowMs() - beganAtMs))
-    }
+    const beganAtMs = clock.nowMs()
+    exchange.followsStall = beganAtMs - this.#ranAtMs > 3 * tickMs
+    if (onAnswer !== null) response.on('finish', () => onAnswer(exchange, clock.nowMs() - beganAtMs))
     try {
       if (this.#admit(exchange)) endpoint(exchange)?.catch((thrown: unknown) => this.#fail(exchange, thrown))
     } catch (thrown) {

@@ -148,6 +148,7 @@ class RouteCall {
       const arriving = readBody(request, bounds)
       const rawBody = arriving instanceof Promise ? await arriving : arriving
       this.#isReceiving = false
+      if (this.exchange.followsStall) await this.exchange.requireClient()
 
       running?.workBegins()
       const {body, pieces, vector} = isLargeBody(rawBody, spec)
