@@ -37,14 +37,11 @@ export class DeleteService {
   constructor(private readonly parts: RouterParts) {}
 
   delete(request: SearchRequest, context: RequestContext): Promise<DeleteReply | WholeWrite> {
-    const [deleted, rounds] = [new Set<string>(), new WriteRounds(context)]
-    const mayHaveWritten = () => deleted.size > 0 || rounds.mayHaveWritten()
-    return this.parts.layouts.follow(context, () => this.#delete(request, deleted, rounds, context), mayHaveWritten)
+    const rounds = new WriteRounds(context)
+    return rounds.follow(this.parts, request, (space) => this.#delete(space, request, rounds, context))
   }
 
-  /** `before` has the ids that an earlier attempt has deleted. */
-  async #delete(request: SearchRequest, before: Set<string>, rounds: WriteRounds, context: RequestContext) {
-    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
+  async #delete(space: Space, request: SearchRequest, rounds: WriteRounds, context: RequestContext) {
     const {filter, partitions} = refusing('invalid', () => {
       const {filter} = checkedAgainst(space, request)
       checkTarget(request, filter)
@@ -61,7 +58,7 @@ export class DeleteService {
     }
     return refusing('unprocessable', () =>
       filter === null
-        ? this.#byIds(space, partitions, request.documentIds, before, rounds, context)
+        ? this.#byIds(space, partitions, request.documentIds, rounds, context)
         : this.#byFilter(space, partitions, filter, request, context),
     )
   }
@@ -70,7 +67,6 @@ export class DeleteService {
     space: Space,
     partitions: readonly PartitionId[],
     documentIds: readonly string[],
-    deleted: Set<string>,
     rounds: WriteRounds,
     context: RequestContext,
   ): Promise<DeleteReply> {
@@ -83,10 +79,10 @@ export class DeleteService {
       const {documents: misplaced} = await this.parts.scatter.write(space, partition, 'get', others, context)
       return this.#deleteIn(space, partition, [...own, ...misplaced.map(({id}) => id)], context)
     })
-    for (const outcome of outcomes) if ('answer' in outcome) for (const id of outcome.answer) deleted.add(id)
+    for (const outcome of outcomes) if ('answer' in outcome) for (const id of outcome.answer) rounds.deleted.add(id)
     rounds.throwIfReplaced(outcomes)
     const {failure} = partialAnswers(outcomes, 'writes', context.notes)
-    const ids = wanted.filter((id) => deleted.has(id))
+    const ids = wanted.filter((id) => rounds.deleted.has(id))
     return {total: ids.length, document_ids: ids, ...failure}
   }
 

@@ -5,10 +5,11 @@
  */
 import type {RequestContext} from '../entity/request.js'
 import type {Clock} from '../env/clock.js'
-import {CodedError} from '../errors/coded-error.js'
+import {CodedError, paramError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
 import {waitForView} from '../meta/view-wait.js'
 import {Refusal} from './refusal.js'
+import type {SpaceNames} from './space-lookup.js'
 
 /** A request is made again after this time, or as soon as the view changes. */
 const againMs = 100
@@ -16,6 +17,10 @@ const againMs = 100
 /** Whether the partition has refused because it or one of its fields was replaced. It has then changed nothing. */
 export function isReplaced(error: CodedError): boolean {
   return error.facts.replaced === true
+}
+
+export function changedDuringWrite({spaceName}: SpaceNames): CodedError {
+  return paramError(`space:[${spaceName}] was changed during this write; repeat it`)
 }
 
 export class LayoutChanges {

@@ -26,10 +26,9 @@ export class UpdateService {
   constructor(private readonly parts: RouterParts) {}
 
   update(request: UpdateRequest, context: RequestContext): Promise<WholeWrite> {
-    const {spaces, scatter, layouts} = this.parts
+    const {spaces, scatter} = this.parts
     const rounds = new WriteRounds(context)
-    const attempt = async () => {
-      const space = await refusing('failed', () => spaces.find(request, context))
+    return rounds.follow(this.parts, request, (space) => {
       const {partitions, ...update} = refusing('invalid', () => this.#checked(space, request, context))
       return rounds.run(partitions, spaces.unfinished(request, space), (partition) => {
         let range: {from: number; to: number | null} = {from: 0, to: null}
@@ -40,8 +39,7 @@ export class UpdateService {
           return {count: updated, more: next !== null}
         }
       })
-    }
-    return layouts.follow(context, attempt, rounds.mayHaveWritten)
+    })
   }
 
   #checked(

@@ -10,11 +10,11 @@ import type {Document} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
 import {fieldsVersionOf, isSameSpace, type Space} from '../entity/space.js'
-import {type CodedError, paramError, toCodedError} from '../errors/coded-error.js'
+import {type CodedError, toCodedError} from '../errors/coded-error.js'
 import {batchLengthOf, decodeDocuments, encodeDocuments} from '../rpc/document-codec.js'
 import type {ItemResult} from '../rpc/ps-messages.js'
 import {refuseWithKeyFilter, withKeyValues} from './key-filter.js'
-import {isReplaced} from './layout-changes.js'
+import {changedDuringWrite, isReplaced} from './layout-changes.js'
 import {outcomesOf} from './outcome.js'
 import {Refusal, refusing} from './refusal.js'
 import type {RouterParts} from './router-parts.js'
@@ -139,7 +139,7 @@ export class UpsertService {
       const current = await spaces.find(request, context)
       // The documents were parsed for the fields that the space had before.
       if (!isSameSpace(current, space) || fieldsVersionOf(current) !== fieldsVersionOf(space))
-        throw paramError(`space:[${request.spaceName}] was changed during this write; repeat it`)
+        throw changedDuringWrite(request)
       const left = override.filter((id) => routingOf(current).has(id))
       await this.#write({request, space: current, override: left, batch: again, items}, context)
     } catch (thrown) {

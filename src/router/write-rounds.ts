@@ -1,10 +1,12 @@
 /** A delete or an update by filter that goes to the end: each partition is called until it is done, or the time of the request is nearly up. */
 import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
-import {isReplaced} from './layout-changes.js'
+import {isSameSpace, type Space} from '../entity/space.js'
+import {changedDuringWrite, isReplaced} from './layout-changes.js'
 import {type ItemOutcome, outcomesOf, type PartialFailure, partialAnswers} from './outcome.js'
-import {refusing} from './refusal.js'
-import type {Unfinished} from './space-lookup.js'
+import {Refusal, refusing} from './refusal.js'
+import type {RouterParts} from './router-parts.js'
+import type {SpaceNames, Unfinished} from './space-lookup.js'
 
 export interface WholeWrite extends PartialFailure, Partial<Unfinished> {
   /** The documents that were changed. */
@@ -17,6 +19,8 @@ type Round = () => Promise<{readonly count: number; readonly more: boolean}>
 const lastShare = 0.2
 
 export class WriteRounds {
+  /** What the attempts of a delete by ids have deleted. */
+  readonly deleted = new Set<string>()
   #total = 0
   #hasUnknown = false
   readonly #lastMs: number
@@ -25,7 +29,18 @@ export class WriteRounds {
     this.#lastMs = context.remainingMs() * lastShare
   }
 
-  readonly mayHaveWritten = (): boolean => this.#total > 0 || this.#hasUnknown
+  /** Makes attempts until no partition is replaced. Once one may have written, they stay in its space, even if an alias is moved. */
+  follow<T>({spaces, layouts}: RouterParts, names: SpaceNames, attempt: (space: Space) => Promise<T>): Promise<T> {
+    const mayHaveWritten = () => this.#total > 0 || this.deleted.size > 0 || this.#hasUnknown
+    let last: Space
+    const inSpace = async () => {
+      const space = await refusing('failed', () => spaces.find(names, this.context))
+      if (mayHaveWritten() && !isSameSpace(space, last)) throw new Refusal('failed', changedDuringWrite(names))
+      last = space
+      return attempt(space)
+    }
+    return layouts.follow(this.context, inSpace, mayHaveWritten)
+  }
 
   /** Ends an attempt that has met a replaced partition, and remembers whether the outcome in another one is unknown. */
   throwIfReplaced(outcomes: readonly ItemOutcome<unknown>[]): void {

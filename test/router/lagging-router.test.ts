@@ -40,7 +40,7 @@ async function newSpace() {
     const lookup = vi.spyOn(front.router.view, 'spaceByName').mockReturnValueOnce(first)
     return ask(verb, body).finally(() => lookup.mockRestore())
   }
-  return {ask, change, makeDate, late}
+  return {name, ask, change, makeDate, late}
 }
 
 const after2030 = {filters: {operator: 'AND', conditions: [{field: 'f', operator: '>', value: 1_900_000_000}]}}
@@ -100,29 +100,61 @@ test('the pieces of a large upsert do not wait for new partitions that the route
 const ids = [...'abcdefgh']
 const ofOne = {filters: {operator: 'AND', conditions: [{field: 'f', operator: '=', value: 1}]}}
 
-test.each<[string, object]>([
+const changes: [string, object][] = [
   ['delete', {document_ids: ids}],
   ['delete', {...ofOne, all: true}],
   ['update', {...ofOne, set: {f: 2}}],
-])('%s %j that fails for one replaced partition says that others may have changed', async (verb, body) => {
-  const {ask, change} = await newSpace()
-  await change('PUT', '', {partition_num: 2})
-  await ask('upsert', {documents: ids.map((_id) => ({_id, v: [0, 0], f: 1}))})
-  const {rpc, router} = cluster.front
+]
+
+async function filledSpace() {
+  const space = await newSpace()
+  await space.change('PUT', '', {partition_num: 2})
+  await space.ask('upsert', {documents: ids.map((_id) => ({_id, v: [0, 0], f: 1}))})
+  return space
+}
+
+/** The partition that is called first answers from then on that it was replaced. */
+function sealOnePartition() {
+  const {rpc} = cluster.front
   const call = rpc.call.bind(rpc)
   let sealed: unknown
-  const calls = vi.spyOn(rpc, 'call').mockImplementation(async (place, method, request, options) => {
+  return vi.spyOn(rpc, 'call').mockImplementation(async (place, method, request, options) => {
     const {partitionId} = request as {partitionId?: number}
     sealed ??= partitionId
     if (partitionId !== sealed) return call(place, method, request, options)
     throw new CodedError('PARTITION_IS_INVALID', 'sealed', {facts: {replaced: true}})
   })
-  const outOfTime = vi.spyOn(router.layouts, 'wait').mockResolvedValue(false)
-  const [first, second] = [await ask(verb, body), await ask(verb, body)]
-  for (const mock of [calls, outOfTime]) mock.mockRestore()
-  expect((await ask('count', ofOne)).data.total).toBeLessThan(ids.length)
-  expect(first).toMatchObject({msg: 'partition_is_invalid:sealed', outcome: 'unknown'})
-  // Nothing was left to change in the other partition.
-  expect(second).toMatchObject({msg: 'partition_is_invalid:sealed'})
-  expect(second).not.toHaveProperty('outcome')
+}
+
+test.each(changes)('%s %j that is half done does not follow its alias to another space', async (verb, body) => {
+  const {front} = cluster
+  const [first, second] = [await filledSpace(), await filledSpace()]
+  const alias = `of_${first.name}`
+  await front.call('POST', `/alias/${alias}/dbs/db/spaces/${first.name}`)
+  const moves = vi.spyOn(front.router.layouts, 'wait').mockImplementation(async () => {
+    await front.call('PUT', `/alias/${alias}/dbs/db/spaces/${second.name}`)
+    return true
+  })
+  for (const mock of [sealOnePartition(), moves]) onTestFinished(() => mock.mockRestore())
+  expect(await first.ask(verb, {...body, space_name: alias})).toMatchObject({
+    msg: expect.stringContaining('was changed during this write'),
+    outcome: 'unknown',
+  })
+  expect((await second.ask('count', ofOne)).data.total).toBe(ids.length)
 })
+
+test.each(changes)(
+  '%s %j that fails for one replaced partition says that others may have changed',
+  async (verb, body) => {
+    const {ask} = await filledSpace()
+    const calls = sealOnePartition()
+    const outOfTime = vi.spyOn(cluster.front.router.layouts, 'wait').mockResolvedValue(false)
+    const [first, second] = [await ask(verb, body), await ask(verb, body)]
+    for (const mock of [calls, outOfTime]) mock.mockRestore()
+    expect((await ask('count', ofOne)).data.total).toBeLessThan(ids.length)
+    expect(first).toMatchObject({msg: 'partition_is_invalid:sealed', outcome: 'unknown'})
+    // Nothing was left to change in the other partition.
+    expect(second).toMatchObject({msg: 'partition_is_invalid:sealed'})
+    expect(second).not.toHaveProperty('outcome')
+  },
+)
