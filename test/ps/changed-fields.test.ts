@@ -87,7 +87,7 @@ test.each([
   await upsert(0, whole('a', 1))
   await writes.updateSpace(withFields(withoutField(testSpace(), field.name) as Space, [field]) as Space)
   await expect(upsert(0, part('a', {n: 2}), whole('lost', 3))).rejects.toMatchObject({
-    detail: `field:[${field.name}] was dropped and added again, which the router did not know yet; repeat the write`,
+    detail: `the router did not know yet that field:[${field.name}] was added; repeat the write`,
     outcome: 'rejected',
   })
   expect(await upsert(0, part('a', {n: 4}))).toEqual([{id: 'a', code: 0}])

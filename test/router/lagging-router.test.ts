@@ -22,10 +22,10 @@ const v = {name: 'v', type: 'vector', dimension: 2, index: {type: 'FLAT'}}
 const f = (type: string) => ({name: 'f', type, index: {type: 'INVERTED'}})
 
 /** Creates a space whose field `f` is an integer. `late` makes a request that begins with this first record. */
-async function newSpace() {
+async function newSpace(...more: object[]) {
   const {front} = cluster
   const name = `s${++spaces}`
-  const {data} = await front.call('POST', '/dbs/db/spaces', {name, replica_num: 1, fields: [v, f('integer')]})
+  const {data} = await front.call('POST', '/dbs/db/spaces', {name, replica_num: 1, fields: [v, f('integer'), ...more]})
   const ask = (verb: string, body: object) =>
     cluster.post(`/document/${verb}`, {db_name: 'db', space_name: name, ...body})
   await ask('count', {})
@@ -43,6 +43,7 @@ async function newSpace() {
   return {name, ask, change, makeDate, late}
 }
 
+const ofOne = {filters: {operator: 'AND', conditions: [{field: 'f', operator: '=', value: 1}]}}
 const after2030 = {filters: {operator: 'AND', conditions: [{field: 'f', operator: '>', value: 1_900_000_000}]}}
 
 test.each<[string, object, object]>([
@@ -63,8 +64,18 @@ test('an upsert fails only if it has a value for such a field', async () => {
   expect((await late('upsert', {documents: [{_id: 'a', v: [0, 0]}]})).data.total).toBe(1)
   expect((await late('upsert', {documents: [{_id: 'a', f: 1}]})).data).toMatchObject({
     total: 0,
-    document_ids: [{msg: expect.stringContaining('was dropped and added again')}],
+    document_ids: [{msg: expect.stringContaining('did not know yet that field:[f] was added')}],
   })
+})
+
+test('a value of an added field does not replace the dynamic field', async () => {
+  const {ask, change, late} = await newSpace({name: 'rest', type: 'json', dynamic: true})
+  await change('POST', '/fields', {fields: [{name: 'stock', type: 'integer'}]})
+  expect((await late('upsert', {documents: [{_id: 'a', v: [0, 0], f: 1, colour: 'red'}]})).data.total).toBe(1)
+  const msg = expect.stringContaining('did not know yet that field:[stock] was added')
+  expect((await late('upsert', {documents: [{_id: 'a', stock: 3}]})).data.document_ids).toMatchObject([{msg}])
+  expect(await late('update', {...ofOne, set: {stock: 3}})).toMatchObject({msg})
+  expect((await ask('query', {document_ids: ['a']})).data.documents[0].rest).toEqual({colour: 'red'})
 })
 
 test('an upsert does not follow its partitions to new ones that have other fields', async () => {
@@ -98,7 +109,6 @@ test('the pieces of a large upsert do not wait for new partitions that the route
 })
 
 const ids = [...'abcdefgh']
-const ofOne = {filters: {operator: 'AND', conditions: [{field: 'f', operator: '=', value: 1}]}}
 
 const changes: [string, object][] = [
   ['delete', {document_ids: ids}],

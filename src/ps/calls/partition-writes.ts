@@ -4,6 +4,7 @@ import {isDeepStrictEqual} from 'node:util'
 import {both, type Filter} from '../../entity/document.js'
 import type {IndexSpec} from '../../entity/field.js'
 import type {PartitionId} from '../../entity/ids.js'
+import {isObject, jsonOrNull} from '../../entity/json.js'
 import type {PartitionRole} from '../../entity/partition-change.js'
 import {fieldSince, fieldsVersionOf, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
@@ -241,16 +242,18 @@ export function replacedError(id: PartitionId): CodedError {
 
 /**
  * A log entry is applied without the fields that were added after its `fieldsVersion` (`DocumentShape.current`). So a write from
- * a lagging router is refused if it has a value for one of them.
+ * a lagging router is refused if it has a value for one of them, also as a key of the dynamic field.
  */
 function assertSameFields(space: Space, documents: Uint8Array, {fieldsVersion}: WriteMarks): void {
   if ((fieldsVersion ?? 0) === fieldsVersionOf(space)) return
   if (fieldsVersion === undefined)
     throw paramError('the fields of this space were changed, which this router does not know how to follow; update it')
-  const names = decodeDocuments(documents).flatMap(({fields, vectors}) => Object.keys({...fields, ...vectors}))
+  const dynamic = space.fields.find((field) => field.dynamic)
+  const names = decodeDocuments(documents).flatMap(({fields, vectors}) => {
+    const gathered = dynamic && jsonOrNull(String(fields[dynamic.name] ?? null))
+    return Object.keys({...fields, ...vectors, ...(isObject(gathered) ? gathered : {})})
+  })
   const added = names.find((name) => fieldSince(space, name) > fieldsVersion)
   if (added !== undefined)
-    throw paramError(
-      `field:[${added}] was dropped and added again, which the router did not know yet; repeat the write`,
-    )
+    throw paramError(`the router did not know yet that field:[${added}] was added; repeat the write`)
 }
