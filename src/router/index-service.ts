@@ -2,9 +2,7 @@
  * Flush, force merge and rebuild. Failures are counted by partition or replica, and do not fail the request as a whole.
  */
 
-import type {PartitionId} from '../entity/ids.js'
 import type {RequestContext} from '../entity/request.js'
-import type {Space} from '../entity/space.js'
 import {type ItemOutcome, outcomesOf} from './outcome.js'
 import {refusing} from './refusal.js'
 import type {RouterParts} from './router-parts.js'
@@ -27,44 +25,21 @@ export interface IndexRequest extends SpaceNames {
   readonly partitionId: number
 }
 
+export type IndexMethod = 'flush' | 'forceMerge' | 'rebuildIndex'
+
 export class IndexService {
   constructor(private readonly parts: RouterParts) {}
 
-  /** Flushes each partition through its leader. */
-  async flush(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
-    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
-    const outcomes = await outcomesOf(chosenPartitions(space, request), (partition) =>
-      this.parts.scatter.write(space, partition, 'flush', {}, context),
-    )
-    return counted(outcomes)
+  /** A flush goes through the leader. A merge or a rebuild is started on every replica, which answers first and then continues on its own. */
+  async run(method: IndexMethod, request: IndexRequest, context: RequestContext): Promise<IndexReply> {
+    const {spaces, scatter} = this.parts
+    const space = await refusing('failed', () => spaces.find(request, context))
+    const {partitionId} = request
+    const ids =
+      partitionId === 0 ? routingOf(space).all : [refusing('invalid', () => requirePartition(space, partitionId))]
+    if (method === 'flush') return counted(await outcomesOf(ids, (id) => scatter.write(space, id, method, {}, context)))
+    return counted((await Promise.all(ids.map((id) => scatter.everyReplica(space, id, method, context)))).flat())
   }
-
-  /** Starts a merge on every replica. A replica answers first and then continues on its own. */
-  forceMerge(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
-    return this.#everywhere('forceMerge', request, context)
-  }
-
-  /** Starts a rebuild in the same way as `forceMerge`. */
-  rebuild(request: IndexRequest, context: RequestContext): Promise<IndexReply> {
-    return this.#everywhere('rebuildIndex', request, context)
-  }
-
-  async #everywhere(
-    method: 'forceMerge' | 'rebuildIndex',
-    request: IndexRequest,
-    context: RequestContext,
-  ): Promise<IndexReply> {
-    const space = await refusing('failed', () => this.parts.spaces.find(request, context))
-    const partitions = chosenPartitions(space, request)
-    const outcomes = await Promise.all(
-      partitions.map((partition) => this.parts.scatter.everyReplica(space, partition, method, context)),
-    )
-    return counted(outcomes.flat())
-  }
-}
-
-function chosenPartitions(space: Space, {partitionId}: IndexRequest): readonly PartitionId[] {
-  return partitionId === 0 ? routingOf(space).all : [refusing('invalid', () => requirePartition(space, partitionId))]
 }
 
 function counted(outcomes: readonly ItemOutcome<unknown>[]): IndexReply {

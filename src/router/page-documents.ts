@@ -76,9 +76,8 @@ export class PageDocuments {
     for (const {partition, shown, documents} of this.#answers) {
       const own = documents.filter((document) => wanted.has(document))
       if (own.length === 0) continue
-      const known = byPartition.get(partition)
-      if (known === undefined) byPartition.set(partition, {shown, own})
-      else byPartition.set(partition, {shown: Math.max(shown, known.shown), own: [...known.own, ...own]})
+      const known = byPartition.get(partition) ?? {shown, own: []}
+      byPartition.set(partition, {shown: Math.max(shown, known.shown), own: [...known.own, ...own]})
     }
     const found = new Map<StoredDocument, StoredDocument>()
     const ask = async (partition: PartitionId, bytesMax: number) => {

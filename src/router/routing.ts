@@ -49,7 +49,7 @@ export class Routing {
       })) ?? null
   }
 
-  has(id: number): boolean {
+  has(id: number): id is PartitionId {
     return this.all.some((own) => own === id)
   }
 
@@ -75,9 +75,8 @@ export class Routing {
   /** The partitions that the client asks for. Throws PARAM_ERROR if the space does not have one of them. */
   checkOverride(partitions: readonly number[]): readonly PartitionId[] {
     return partitions.map((wanted) => {
-      const own = this.all.find((id) => id === wanted)
-      if (own === undefined) throw paramError(`partition id ${wanted} not belong to space[${this.space.name}]`)
-      return own
+      if (this.has(wanted)) return wanted
+      throw paramError(`partition id ${wanted} not belong to space[${this.space.name}]`)
     })
   }
 

@@ -173,7 +173,6 @@ export function readIndexParams(params: unknown): Readonly<Record<string, unknow
 
 /** The partition that the client names. Throws PARAM_ERROR if it belongs to another space. */
 export function requirePartition(space: Space, id: number): PartitionId {
-  const own = routingOf(space).all.find((partition) => partition === id)
-  if (own === undefined) throw paramError(`partition_id ${id} not belong to space ${space.name}`)
-  return own
+  if (routingOf(space).has(id)) return id
+  throw paramError(`partition_id ${id} not belong to space ${space.name}`)
 }

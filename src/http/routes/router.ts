@@ -12,6 +12,7 @@ import {errorCodes} from '../../errors/codes.js'
 import {PasswordHasher} from '../../master/accounts/password.js'
 import type {Master} from '../../master/master.js'
 import {MetaRepository} from '../../meta/repository.js'
+import type {IndexMethod} from '../../router/index-service.js'
 import type {RequestKind} from '../../router/request-limit.js'
 import type {Router} from '../../router/router.js'
 import type {SearchReply} from '../../router/search-service.js'
@@ -137,12 +138,11 @@ function onlyId<Request extends {readonly fields: readonly string[]}>(flag: stri
 }
 
 function indexRoutes({indexes}: Router): RouteSpec[] {
-  const index = (verb: string, handler: Handler): RouteSpec => ({...post(`/index/${verb}`, handler), recorded: 'write'})
-  return [
-    index('flush', ({body}, context) => indexes.flush(read.indexRequest(body), context)),
-    index('forcemerge', ({body}, context) => indexes.forceMerge(read.indexRequest(body), context)),
-    index('rebuild', ({body}, context) => indexes.rebuild(read.indexRequest(body), context)),
-  ]
+  const index = (verb: string, method: IndexMethod): RouteSpec => ({
+    ...post(`/index/${verb}`, ({body}, context) => indexes.run(method, read.indexRequest(body), context)),
+    recorded: 'write',
+  })
+  return [index('flush', 'flush'), index('forcemerge', 'forceMerge'), index('rebuild', 'rebuildIndex')]
 }
 
 /** Vearch's Python SDK adds indexes at this path, which Vearch does not serve. A master does it. */
