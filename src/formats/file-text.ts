@@ -18,22 +18,24 @@ export async function* textOfFile(file: FileBytes, encoding: string | null): Asy
   const decoder = newDecoder(label)
   if (encoding === null && label === 'utf-8') checkHead(file)
   let lines = 1
-  for await (const chunk of file.chunks) {
-    let text: string
+  const decoded = (chunk: Buffer, stream: boolean) => {
     try {
-      text = decoder.decode(chunk, {stream: true})
+      return decoder.decode(chunk, {stream})
     } catch (cause) {
-      throw notInEncoding(file.path, {label, lines, chunk, cause})
+      if (label === 'utf-8') throw refusal(file.path, chunk, sentence`line ${lines + lineOfFault(chunk)}`, cause)
+      throw misuse(
+        sentence`${file.path} is not in the encoding ${label}, near line ${lines}`,
+        sentence`name the right one with --encoding`,
+        cause,
+      )
     }
-    yield text
+  }
+  for await (const chunk of file.chunks) {
+    yield decoded(chunk, true)
     lines += lineFeedsIn(chunk)
   }
-  try {
-    const rest = decoder.decode()
-    if (rest !== '') yield rest
-  } catch (cause) {
-    throw notInEncoding(file.path, {label, lines, chunk: Buffer.alloc(0), cause})
-  }
+  const rest = decoded(Buffer.alloc(0), false)
+  if (rest !== '') yield rest
 }
 
 function newDecoder(label: string) {
@@ -67,20 +69,6 @@ function checkHead({path, head}: FileBytes): void {
 
 /** In a longer text, some character in GBK is not valid UTF-8. */
 const foreignBytesMax = 500
-
-function notInEncoding(
-  path: string,
-  {label, lines, chunk, cause}: {label: string; lines: number; chunk: Buffer; cause: unknown},
-): CodedError {
-  if (label !== 'utf-8') {
-    return misuse(
-      sentence`${path} is not in the encoding ${label}, near line ${lines}`,
-      sentence`name the right one with --encoding`,
-      cause,
-    )
-  }
-  return refusal(path, chunk, sentence`line ${lines + lineOfFault(chunk)}`, cause)
-}
 
 function refusal(path: string, bytes: Buffer, where: Text, cause: unknown): CodedError {
   return misuse(

@@ -155,7 +155,8 @@ class ObjectReader {
       const cell = value[name]
       const isRounded = typeof cell === 'number' && Math.abs(cell) > Number.MAX_SAFE_INTEGER
       const member = isRounded ? members.find((each) => JSON.parse(each.name) === name) : undefined
-      cells[this.#position(name)] = member === undefined ? cell : numberAt(text ?? '', member.valueAt)
+      const at = getOrMake(this.#positions, name, () => this.columns.push(name) - 1)
+      cells[at] = member === undefined ? cell : numberAt(text ?? '', member.valueAt)
     }
     return {place: line, cells}
   }
@@ -165,9 +166,5 @@ class ObjectReader {
     return typeof list[0] === 'number' && !list.some((item) => typeof item === 'string' || Array.isArray(item))
       ? {[matrixColumn]: list}
       : list
-  }
-
-  #position(name: string): number {
-    return getOrMake(this.#positions, name, () => this.columns.push(name) - 1)
   }
 }

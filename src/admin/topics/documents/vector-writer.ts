@@ -12,9 +12,7 @@ export type VectorWriter = (vector: ArrayLike<unknown>, dimension: number) => st
 
 export const vectorArray: VectorWriter = (vector, dimension) => {
   checkVector(vector, dimension)
-  let text = '['
-  for (let index = 0; index < vector.length; index++) text += `${index === 0 ? '' : ','}${elementText(vector[index])}`
-  return `${text}]`
+  return `[${Array.from(vector, elementText).join(',')}]`
 }
 
 export const vectorBase64: VectorWriter = (vector, dimension) => {
