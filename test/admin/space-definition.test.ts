@@ -1,6 +1,9 @@
 import {expect, test} from 'vitest'
+import type {Metadata} from '../../src/admin/session/records/metadata.js'
+import {documentFields} from '../../src/admin/topics/documents/document-schema.js'
 import {createSpace} from '../../src/admin/topics/entities/requests.js'
 import {separateIndexes} from '../../src/admin/topics/entities/space-definition.js'
+import {MigrationPlan, planSpaces} from '../../src/admin/topics/migration/migration-plan.js'
 import {targetSpace} from '../../src/admin/topics/migration/target-space.js'
 import type {Space} from '../../src/entity/space.js'
 import {planSpace} from '../../src/entity/space-request.js'
@@ -65,4 +68,25 @@ test('a migration replaces an index type that we lack, keeps its metric, and say
     undefined,
     ['index g is IVFPQ instead of GPU_IVFPQ'],
   ])
+})
+
+const indexOn = (field_name: string) => ({name: field_name, type: 'INVERTED', field_name, field_names: []})
+
+test('a migration tells indexes with an empty field_names apart', () => {
+  const cluster = (...indexed: string[]) => {
+    const value = {...record, db_id: 1, partitions: [], indexes: [...(record.indexes ?? []), ...indexed.map(indexOn)]}
+    return {
+      ...{dbs: new Map([[1, {value: {name: 'db'}}]]), dbIds: new Map([['db', {}]]), spaces: new Map([[7, {value}]])},
+      ...{servers: new Map(), cordons: new Map(), aliases: new Map(), members: new Map(), startedServers: new Map()},
+      ...{failServers: new Map(), others: [], keys: {spaceConfig: () => ''}},
+    } as unknown as Metadata
+  }
+  const plan = new MigrationPlan(cluster('at', 'n'), cluster('at'), {})
+  planSpaces(plan, {names: [], replicas: null})
+  expect(plan.changes.map(({step}) => step)).toEqual(['add index n to db/old'])
+})
+
+test('the commands for documents see an index with an empty field_names', () => {
+  const [at, n] = documentFields(fields, [indexOn('n')])
+  expect([at?.isIndexed, n?.isIndexed]).toEqual([false, true])
 })

@@ -113,9 +113,7 @@ function rangesIn(rule: unknown): Pick<DocumentSchema, 'ranges'> {
 export function documentFields(fields: unknown, indexes: unknown): DocumentField[] {
   const indexesOf = (name: string, own: unknown) => [
     ...(isObject(own) ? [own] : []),
-    ...objectsAmong(indexes).filter(({field_name: one, field_names: several}) =>
-      Array.isArray(several) ? several.includes(name) : one === name,
-    ),
+    ...objectsAmong(indexes).filter(({field_name, field_names}) => [field_name, field_names].flat().includes(name)),
   ]
   return objectsAmong(fields).map((field) => {
     const type = fieldTypeOf(field as FieldSpec)
