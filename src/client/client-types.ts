@@ -87,7 +87,7 @@ export interface FilterOptions<Fields> {
 export interface ReadOptions<Fields> extends FilterOptions<Fields> {
   /** All fields but vectors if absent. */
   readonly fields?: readonly Name<Fields>[]
-  /** Adds all vectors. To name them in `fields` instead saves reading the other fields. */
+  /** Adds all vectors. Beside `fields`, that takes one more request, for their names. */
   readonly withVectors?: boolean
 }
 

@@ -1,7 +1,7 @@
 /** The documents of one space. */
 import {Buffer} from 'node:buffer'
 import {base64OfFloats} from '../entity/base64-vector.js'
-import {isObject, stringifyJson} from '../entity/json.js'
+import {isGiven, isObject, stringifyJson} from '../entity/json.js'
 import {systemRandom} from '../env/random.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {requireArguments, requireOptions} from '../errors/known-options.js'
@@ -18,8 +18,9 @@ import type {
   FilterOptions,
   KnownDocument,
   ReadOptions,
+  SpaceDescription,
 } from './client-types.js'
-import type {RouterRequests} from './router-request.js'
+import {pathPart, type RouterRequests} from './router-request.js'
 import {SpaceSchema} from './space-schema.js'
 
 const filterKeys = ['filter', 'filters'] as const
@@ -48,7 +49,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   /**
    * Writes documents; of those that exist, only the given fields change. Returns their ids in the same order. If it
    * fails, `facts.refused` of the error lists the documents that are not known to be written. NaN and the infinities are sent as
-   * null, which clears a nullable field.
+   * null, which clears a nullable field; as an `_id` they are refused.
    */
   async upsert(documents: readonly DocumentToWrite<Fields>[], ...more: never[]): Promise<string[]> {
     requireArguments('upsert', more)
@@ -83,10 +84,11 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     requireArguments('get', more)
     requireOptions('get', options, fieldKeys)
     if (!Array.isArray(ids)) throw paramError('get takes an array of ids')
+    const body = await this.#body(options)
     const found: KnownDocument<Fields>[] = []
     for (const part of partsOf(ids)) {
-      const {documents} = await this.#read<Documents<Fields>>('query', {...this.#body(options), ...part})
-      for (const document of documents ?? []) found.push(chosen(document, options))
+      const {documents} = await this.#read<Documents<Fields>>('query', {...body, ...part})
+      found.push(...(documents ?? []))
     }
     return found
   }
@@ -104,7 +106,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     if (typeof isExact !== 'boolean') throw paramError('search: isExact takes true or false')
     if (!isObject(vectors) || !isObject(texts)) throw paramError('search: vectors and texts are objects, by field')
     const body = {
-      ...this.#body(options),
+      ...(await this.#body(options)),
       ...{limit, offset, index_params: indexParams, ranker, group_by: groupBy, mmr, highlight},
       ...(isExact ? {is_brute_search: 1} : {}),
       vectors: Object.entries(vectors).map(([field, given]) => ({field, ...vectorQuery(given)})),
@@ -112,7 +114,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     }
     const {documents} = await this.#whole<{documents: DocumentHit<Fields>[][] | null}>('search', body)
     const [hits = [], ...others] = documents ?? []
-    if (others.length === 0) return hits.map((hit) => chosen(hit, options))
+    if (others.length === 0) return hits
     throw paramError(`search takes one vector for each field, but got the numbers of ${others.length + 1}`)
   }
 
@@ -127,9 +129,9 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     if (!Array.isArray(sort) || sort.length === 0 || limit === 0)
       throw paramError('query takes a sort, and a limit of at least 1')
     for (const key of sort) requireOptions('sort', key, ['field', 'order', 'missing'])
-    const body = {...this.#body(options), limit, cursor, sort: sort.map(({field, ...how}) => ({[field]: how}))}
+    const body = {...(await this.#body(options)), limit, cursor, sort: sort.map(({field, ...how}) => ({[field]: how}))}
     const page = await this.#read<Documents<Fields>>('query', body)
-    return {documents: (page.documents ?? []).map((document) => chosen(document, options)), cursor: page.cursor ?? null}
+    return {documents: page.documents ?? [], cursor: page.cursor ?? null}
   }
 
   async count(options: FilterOptions<Fields> = {}, ...more: never[]): Promise<number> {
@@ -169,11 +171,11 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   ): AsyncGenerator<KnownDocument<Fields>, void, void> {
     requireArguments('scroll', more)
     requireOptions('scroll', options, ['pageSize', ...filterKeys, ...fieldKeys])
+    const body = {...(await this.#body(options)), limit: options.pageSize}
     let cursor: string | null | undefined
     do {
-      const body = {...this.#body(options), limit: options.pageSize, cursor}
-      const page: Documents<Fields> = await this.#read('scroll', body)
-      for (const document of page.documents ?? []) yield chosen(document, options)
+      const page: Documents<Fields> = await this.#read('scroll', {...body, cursor})
+      yield* page.documents ?? []
       cursor = page.cursor
     } while (cursor)
   }
@@ -257,24 +259,23 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
     return refused
   }
 
-  #body(options: ReadOptions<Fields>) {
+  async #body(options: ReadOptions<Fields>) {
     const {fields, withVectors} = options
-    // A router adds the vectors only to all fields (`chosen` drops the others), and takes an empty list for all fields.
-    const named = withVectors === true ? undefined : fields?.length === 0 ? ['_id'] : fields
-    return {...this.#names, filters: filterIn(options), fields: named, vector_value: withVectors}
+    const body = {...this.#names, filters: filterIn(options), vector_value: withVectors}
+    // A router refuses what is no list.
+    if (!Array.isArray(fields)) return {...body, fields}
+    // A router ignores `vector_value` beside named fields, and takes an empty list for all fields.
+    const named = new Set([...fields, ...(withVectors === true ? await this.#vectorFields() : [])])
+    return {...body, fields: named.size === 0 ? ['_id'] : [...named]}
   }
-}
 
-/** Returns the document with only the fields and vectors that were asked for. */
-function chosen<Fields, Read extends object>(document: Read, {fields, withVectors}: ReadOptions<Fields>): Read {
-  if (withVectors !== true || fields === undefined) return document
-  const unknown = fields.find((field) => !Object.hasOwn(document, field))
-  if (unknown !== undefined) throw paramError(`field [${unknown}] is not exist in the space`)
-  const names = new Set(['_id', '_score', '_group', '_matches', ...fields])
-  const isVector = (value: unknown) => Array.isArray(value) && typeof value[0] === 'number'
-  return Object.fromEntries(
-    Object.entries(document).filter(([name, value]) => names.has(name) || isVector(value)),
-  ) as Read
+  /** The router's copy of the space follows an alias, also without a database, and needs only the right to documents. */
+  async #vectorFields(): Promise<string[]> {
+    const {db_name: db, space_name: space} = this.#names
+    const path = `/cache/dbs/${db && pathPart(db)}/spaces/${pathPart(space)}`
+    const {fields} = await this.requests.read<SpaceDescription>('GET', path)
+    return fields.filter(({type}) => type === 'vector').map(({name}) => name)
+  }
 }
 
 function withBase64(document: object): object {
@@ -319,7 +320,7 @@ function filterIn<Fields>({filter, filters}: FilterOptions<Fields>): FilterGroup
 }
 
 interface Documents<Fields> {
-  readonly documents: readonly KnownDocument<Fields>[] | null
+  readonly documents: KnownDocument<Fields>[] | null
   /** Null after the last page. */
   readonly cursor?: string | null
 }
@@ -346,6 +347,8 @@ interface PartlyFailed {
 
 /** A router takes numbers as ids, so 0 is one too. */
 function idOf(given: unknown): string {
-  if (given !== undefined && given !== null && given !== '') return given as string
-  return Buffer.from(systemRandom.bytes(16)).toString('base64url')
+  if (!isGiven(given)) return Buffer.from(systemRandom.bytes(16)).toString('base64url')
+  // JSON has only null for NaN and the like. The router would then make up another id at each attempt.
+  if (stringifyJson([given]) === '[null]') throw paramError(`upsert: _id cannot be ${String(given)}; give a string`)
+  return given as string
 }

@@ -5,6 +5,7 @@ import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterEach, describe, expect, test, vi} from 'vitest'
 import {Client, type SpaceClient} from '../../src/client/client.js'
+import {systemClock} from '../../src/env/clock.js'
 import {freePorts} from '../harness/etcd.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
 
@@ -96,6 +97,18 @@ describe('a request that does no harm is repeated', () => {
     const {url} = await router(noLeader)
     const search = new Client(url, {timeoutMs: 300}).space('db', 'space').search({vectors})
     await expect(search).rejects.toMatchObject({errorName: 'PARTITION_NO_LEADER', detail: 'partition 1'})
+  })
+
+  test('with pauses that end when its time is over', async () => {
+    let nowMs = 0
+    vi.spyOn(systemClock, 'nowMs').mockImplementation(() => nowMs)
+    const sleep = vi.spyOn(systemClock, 'sleep').mockImplementation(async (ms) => {
+      nowMs += ms
+    })
+    const fetch = async () => ({status: 502, headers: new Headers(), text: async () => ''})
+    await expect(new Client('http://127.0.0.1:1', {fetch}).dbs()).rejects.toThrow('status 502')
+    expect(nowMs).toBe(30_000)
+    expect(Math.max(...sleep.mock.calls.map(([ms]) => ms))).toBeLessThanOrEqual(5_000)
   })
 })
 
@@ -248,6 +261,9 @@ describe('no option is ignored', () => {
     ['a limit of a scroll', (space) => space.scroll(wrong({limit: 5})).next()],
     ['options of an upsert', (space) => space.upsert([{}], wrong({partitions: [1]}))],
     ['documents that are none', (space) => space.upsert(wrong(['a']))],
+    ['an id that is no number', (space) => space.upsert([{_id: 'a'}, {_id: wrong(Number.NaN)}])],
+    ['an infinite id', (space) => space.upsert([{_id: wrong(-Infinity)}])],
+    ['a function as an id', (space) => space.upsert([{_id: wrong(Math.random)}])],
     ['a filter beside ids to delete', (space) => space.delete(['a'], wrong({filter}))],
     ['a limit of a delete', (space) => space.delete(wrong({filter, limit: 1}))],
     ['a delete of nothing', (space) => space.delete(wrong({filter: undefined}))],
@@ -332,6 +348,24 @@ test('the client stores, finds, reads and deletes documents of a real cluster', 
     // This takes two requests, and the alias is gone after the first.
     await client.space<Item>('shop', 'current').delete({filter})
     expect((await client.spaces('shop')).map(({doc_num}) => doc_num)).toEqual([98])
+    await items.schema.addFields([
+      {name: 'sizes', type: 'json'},
+      {name: 'colour', type: 'vector', dimension: 2, nullable: true},
+    ])
+    await client.setAlias('current', 'shop', 'items')
+    const current = client.space('shop', 'current')
+    await current.upsert([{_id: 'i0', sizes: [38, 40], shape: [1e20, 0]}])
+    for (const fields of [['price'], ['price', 'colour']]) {
+      const [first] = await current.get(['i0'], {fields, withVectors: true})
+      expect(Object.keys(first ?? {}).sort()).toEqual(['_id', 'price', 'shape'])
+    }
+    const onlyVectors = {fields: [], withVectors: true}
+    const {value: scrolled} = await current.scroll(onlyVectors).next()
+    const {documents: sorted} = await current.query({...onlyVectors, sort: [{field: 'price'}], limit: 1})
+    for (const document of [scrolled, ...sorted]) expect(Object.keys(document ?? {})).toEqual(['_id', 'shape'])
+    expect(await client.space('', 'current').get(['i3'], onlyVectors)).toEqual([{_id: 'i3', shape: [3, 0]}])
+    await expect(current.get(['i0'], {fields: ['prize'], withVectors: true})).rejects.toThrow('prize')
+    await client.deleteAlias('current')
     await client.deleteSpace('shop', 'items')
     await expect(new Client(cluster.url, {password: 'wrong'}).dbs()).rejects.toMatchObject({
       errorName: 'AUTHENTICATION_FAILED',
