@@ -6,6 +6,7 @@ import type {MasterCalls} from '../../src/admin/session/master-calls.js'
 import {deleteByIds} from '../../src/admin/topics/documents/change-documents.js'
 import {idColumn, withPaths} from '../../src/admin/topics/documents/column-match.js'
 import {creationFor} from '../../src/admin/topics/documents/create-for-file.js'
+import {builderFor} from '../../src/admin/topics/documents/document-builder.js'
 import {
   type DocumentField,
   type DocumentSchema,
@@ -117,7 +118,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       description: 'endpoint that runs the model, such as https://api.openai.com/v1',
       helpValue: 'URL',
     }),
-    'row-ids': boolean({description: 'use the number of each row, from 0, as the id of its document'}),
+    'row-ids': boolean({description: 'use the number of each row, from 0 through all files, as its id'}),
     resume: boolean({description: 'continue an import that was interrupted'}),
     format: text({
       options: [...fileFormats, ...textFormats],
@@ -165,9 +166,10 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     let target: Target | undefined
     for (const [index, path] of files.entries()) {
       const {limit} = this.globals
-      const rowsMax = limit === undefined ? null : limit - imported.reduce((sum, {rows}) => sum + rows, 0)
+      const rowsBefore = imported.reduce((sum, {rows}) => sum + rows, 0)
+      const rowsMax = limit === undefined ? null : limit - rowsBefore
       if (rowsMax === 0 && index > 0) break
-      const options = {...job.options, rowsMax}
+      const options = {...job.options, rowsMax, firstRowId: this.flags['row-ids'] ? rowsBefore : null}
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
         for (const name of withPaths(file.source.columns, options.map, file.source.format).missingIn(file.head))
@@ -175,6 +177,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         const prepared = target ?? (await this.#prepare(file, job, false))
         if ('rows' in prepared) return prepared
         target = prepared
+        if (options.firstRowId !== null && hasIdColumn(file, target.schema, options))
+          this.#note(job, sentence`--row-ids: the ids in ${path} are used, unless --skip names their column`)
         // refuses a read-only context, and is null on a dry run
         if ((await this.session.writer()) === null) return await this.#preview(file, target.schema, options)
         const onNote = (note: Text) => this.#note(job, note)
@@ -356,17 +360,22 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       vectors: vectors === undefined ? null : {path, field: field ?? null},
       decimal: decimal === undefined ? null : decimal === ',' ? ',' : '.',
       dates: dates === undefined ? null : dates === 'dmy' ? 'dmy' : 'mdy',
-      usesRowNumbers: this.flags['row-ids'],
+      firstRowId: this.flags['row-ids'] ? 0 : null,
       resume,
       startsAgain: (this.globals.force ?? []).includes('unfinished'),
     }
   }
 }
 
-function hasIds({source}: OpenedFile, {usesRowNumbers, map, skip}: ImportOptions): boolean {
+function hasIds({source}: OpenedFile, {firstRowId, map, skip}: ImportOptions): boolean {
   const taken = [...skip, ...map.values()]
   const names = [...map.keys(), ...source.columns.filter((column) => !taken.includes(column))]
-  return usesRowNumbers || idColumn(names) !== undefined
+  return firstRowId !== null || idColumn(names) !== undefined
+}
+
+function hasIdColumn(file: OpenedFile, schema: DocumentSchema, options: ImportOptions): boolean {
+  const build = builderFor(file, schema, options)
+  return file.head.map((row) => build(row, '', null)).some((built) => 'id' in built && built.id !== '')
 }
 
 /** The number of a refused chunk would not tell where it is. */

@@ -3,6 +3,8 @@ export const documentsChinese = {
   '--encoding {} is not a known encoding': '--encoding {0} 不是已知的编码',
   '--{} does not choose what this command changes': '--{0} 不能选择此命令更改的内容',
   '--into is missing: the space that gets the documents': '缺少 --into：接收文档的空间',
+  '--row-ids: the ids in {} are used, unless --skip names their column':
+    '--row-ids：使用 {0} 中的编号，除非用 --skip 去掉该列',
   '--map {} has no column': '--map {0} 中没有列名',
   '--map has both {} and {}, but a field has one column and a column one field':
     '--map 同时包含 {0} 和 {1}，但字段与列必须一一对应',

@@ -343,7 +343,7 @@ export const parametersChinese = {
     '与字段名称不同的列，或 meta.page 这样的路径',
   "columns to leave out; '*' for all that are no fields": "要忽略的列；'*' 表示所有不是字段的列",
   'file with one vector for each row': '每行一个向量的文件',
-  'use the number of each row, from 0, as the id of its document': '用每行的序号（从 0 开始）作为文档编号',
+  'use the number of each row, from 0 through all files, as its id': '用每行的序号（从 0 起，跨文件连续）作为编号',
   'continue an import that was interrupted': '继续中断的导入',
   'format, if the name of the file does not tell': '格式，用于文件名无法说明时',
   'encoding, if it is neither UTF-8 nor UTF-16: gbk, windows-1252':

@@ -356,3 +356,25 @@ test('a file that is named twice is imported once', async () => {
   )
   expect([code, body.data]).toMatchObject([0, [{rows: 1, written: 1}]])
 })
+
+test('--row-ids counts on through the files, also after an interruption', async () => {
+  const [first, second, third] = [path('rows1.csv'), path('rows2.csv'), path('rows3.csv')]
+  const flags = ['--into', 'shop/rows', '--create', '--row-ids']
+  await writeFile(first, 'n,v\n0,"[1,2]"\n1,"[1,2]"\n')
+  await writeFile(second, 'n,v\n2,"[1,2]"\n')
+  expect((await importing(first, second, third, ...flags)).code).toBe(3)
+  await writeFile(third, 'n,v\n3,"[1,2]"\n')
+  const reordered = await importing(second, first, third, ...flags, '--resume')
+  expect(reordered.body.error?.message).toContain('other options')
+  const resumed = await importing(first, second, third, ...flags, '--resume')
+  expect(resumed.body.data).toMatchObject([{written: 2}, {written: 1}, {written: 1}])
+  expect(await documentsOf('rows', ['0', '1', '2', '3'])).toMatchObject([{n: 0}, {n: 1}, {n: 2}, {n: 3}])
+})
+
+test('--row-ids says that a column of ids takes precedence', async () => {
+  await writeFile(path('both.csv'), 'id,v\na,"[1,2]"\n')
+  const command = words(path('both.csv'), '--into', 'shop/both', '--row-ids', '--yes')
+  expect((await runCli([...command, '--create'])).stderr).toContain('--row-ids: the ids in')
+  expect((await runCli([...command, '--skip', 'id'])).stderr).not.toContain('--row-ids')
+  expect(await documentsOf('both', ['a', '0'])).toMatchObject([{_id: 'a'}, {_id: '0'}])
+})

@@ -19,7 +19,7 @@ const vectors = {path: join(directory, 'vectors.jsonl'), field: null}
 const file = {path, source: {hasLines: true}} as OpenedFile
 const options: ImportOptions = {
   ...{reading: plainReading, map: new Map(), skip: [], vectors, decimal: null, dates: null},
-  ...{usesRowNumbers: false, rowsMax: null, resume: false, startsAgain: false},
+  ...{firstRowId: null, rowsMax: null, resume: false, startsAgain: false},
 }
 
 /** Leaves the state of an import that has written one row and refused one. */

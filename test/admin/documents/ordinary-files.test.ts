@@ -33,7 +33,7 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
   await writeFile(path, content)
   const options: ImportOptions = {
     ...{reading: {...plainReading, ...reading}, map: new Map(Object.entries(map)), skip: [], vectors: null},
-    ...{decimal: null, dates: null, usesRowNumbers: false, rowsMax: null, resume: false, startsAgain: false},
+    ...{decimal: null, dates: null, firstRowId: null, rowsMax: null, resume: false, startsAgain: false},
   }
   const file = await openFile({disk: systemDisk, random: systemRandom} as Env, path, options.reading, null)
   await file.close()

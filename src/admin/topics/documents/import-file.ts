@@ -121,12 +121,14 @@ export async function previewFile(
   const build = builderFor(file, schema, options)
   const rows = file.head.slice(0, options.rowsMax ?? undefined)
   const vectors = options.vectors === null ? [] : await firstVectors(env, options.vectors.path, rows.length)
-  const built = rows.map((row, at) => build(row, options.usesRowNumbers ? String(at) : '', vectors[at] ?? null))
+  const built = rows.map((row, at) => build(row, rowId(options, at) ?? '', vectors[at] ?? null))
   return {
     documents: built.filter((each) => 'json' in each).map(({json}) => parseJson(json)),
     faults: built.filter((each) => 'reason' in each),
   }
 }
+
+const rowId = ({firstRowId}: ImportOptions, row: number) => (firstRowId === null ? null : String(firstRowId + row))
 
 interface Batch {
   readonly number: number
@@ -150,7 +152,6 @@ interface ImportRun extends FileImport {
 async function importRows(run: ImportRun, signal: AbortSignal): Promise<void> {
   const {file, options, watcher, ledger, build, vectors, window} = run
   const [from, to] = [ledger.state.rows, options.rowsMax ?? Number.POSITIVE_INFINITY]
-  const idPrefix = options.usesRowNumbers ? '' : ledger.state.idPrefix
   const rowsMax = run.embedding === null ? batchLimit.documents : batchLimit.embedded
   /** The rows in the part of the file that was read. */
   let rowsRead = 0
@@ -172,7 +173,7 @@ async function importRows(run: ImportRun, signal: AbortSignal): Promise<void> {
       const vector = vectors === null ? null : await vectors.next()
       if (vectors !== null && vector === null) throw unequalLengths(file.path, vectors.path)
       if (number++ < from) continue
-      const built = build(row, `${idPrefix}${number - 1}`, vector)
+      const built = build(row, rowId(options, number - 1) ?? `${ledger.state.idPrefix}${number - 1}`, vector)
       if ('json' in built) {
         batch.documents.push(built)
         batch.characters += built.json.length

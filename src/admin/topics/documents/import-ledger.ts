@@ -207,9 +207,10 @@ export async function startingState(
   return {rows: 0, refused: 0, refusedBytes: 0, keyBytes: 0, idPrefix, ...now}
 }
 
-async function mappingOf(disk: Disk, {reading, map, skip, vectors, decimal, dates, usesRowNumbers}: ImportOptions) {
+async function mappingOf(disk: Disk, {reading, map, skip, vectors, decimal, dates, firstRowId}: ImportOptions) {
   const file = vectors && [vectors.field, await contentOf(disk, vectors.path)]
-  const decisive = [reading, [...map].sort(), skip.toSorted(), file, decimal, dates, usesRowNumbers]
+  // The states of earlier versions have `true` for ids from 0, and `false` for none.
+  const decisive = [reading, [...map].sort(), skip.toSorted(), file, decimal, dates, firstRowId || firstRowId === 0]
   return createHash('sha256').update(JSON.stringify(decisive)).digest('hex').slice(0, 16)
 }
 

@@ -11,8 +11,8 @@ export interface ImportOptions {
   /** The decimal sign that the operator named. */
   readonly decimal: DecimalSign | null
   readonly dates: DateOrder | null
-  /** Whether the number of a row, from 0, is the id of its document. */
-  readonly usesRowNumbers: boolean
+  /** The id of the first row, if the rows are numbered: the rows in the earlier files of the command. */
+  readonly firstRowId: number | null
   /** Only so many rows from the beginning of the file; null for all. */
   readonly rowsMax: number | null
   readonly resume: boolean
