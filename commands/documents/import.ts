@@ -12,7 +12,7 @@ import {
   type DocumentSchema,
   documentSchema,
 } from '../../src/admin/topics/documents/document-schema.js'
-import {type ImportWatcher, importFile, previewFile} from '../../src/admin/topics/documents/import-file.js'
+import {type ImportWatcher, importFile, previewFile, statePathOf} from '../../src/admin/topics/documents/import-file.js'
 import type {ImportOptions} from '../../src/admin/topics/documents/import-options.js'
 import {type ImportedFile, importTotals} from '../../src/admin/topics/documents/import-totals.js'
 import {type OpenedFile, openFile} from '../../src/admin/topics/documents/opened-file.js'
@@ -281,8 +281,9 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       this.session.withoutDefaultTimeout(() => missingVectorField(known, wish, how))
     // With --create, an existing space is refused if the rows could end up in someone else's space, or be written twice.
     const isRepeated = resume || isChunks || (embed !== undefined && hasIds(file, options)) || existing?.documents === 0
+    if (existing !== null && create && !isRepeated) await this.#requireInterrupted(file, {...job, schema: existing})
     let requests: readonly MasterRequest[]
-    if (existing === null || (create && !isRepeated)) {
+    if (existing === null) {
       const creation = await creationFor(this.session, calls, {
         file,
         into,
@@ -306,6 +307,14 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       schema,
       embedding: embeddedFields(schema).length === 0 ? null : new DocumentEmbedding(calls, schema, url, how),
     }
+  }
+
+  /** An interrupted import of the file tells by itself how to go on. Errors: SPACE_EXIST. */
+  async #requireInterrupted(file: OpenedFile, job: Job & {readonly schema: DocumentSchema}): Promise<void> {
+    if (file.isFile && (await this.env.disk.exists(await statePathOf(this.session, {...job, file})))) return
+    throw new CodedError('SPACE_EXIST', sentence`space ${`${job.into.db}/${job.into.space}`} already exists`, {
+      hint: sentence`to add the rows to it, leave out --create; or name another space with --into`,
+    })
   }
 
   #send(requests: readonly MasterRequest[]): Promise<Result<unknown>> {

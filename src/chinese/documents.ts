@@ -116,6 +116,8 @@ export const documentsChinese = {
   'there are {} columns {}, and {} has {} dimensions': '{1} 共 {0} 列，而 {2} 有 {3} 维',
   'to leave them out: --skip {}': '要忽略它们：--skip {0}',
   'to name their fields: --map {}; {}': '要指定对应的字段：--map {0}；{1}',
+  'to add the rows to it, leave out --create; or name another space with --into':
+    '要把这些行加入其中，请去掉 --create；或用 --into 指定另一个空间',
   'to see all: vearchctl space list; to make one from a file: vearchctl documents import FILE --into {}/{} --create':
     '查看全部：vearchctl space list；从文件创建：vearchctl documents import FILE --into {0}/{1} --create',
   'unpack it in a pipe: bzip2 -dc FILE | vearchctl documents import -':

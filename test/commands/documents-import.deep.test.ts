@@ -378,3 +378,20 @@ test('--row-ids says that a column of ids takes precedence', async () => {
   expect((await runCli([...command, '--skip', 'id'])).stderr).not.toContain('--row-ids')
   expect(await documentsOf('both', ['a', '0'])).toMatchObject([{_id: 'a'}, {_id: '0'}])
 })
+
+test('--create says how to go on if the space exists', async () => {
+  const command = [path('again1.csv'), path('again2.csv'), '--into', 'shop/again', '--create']
+  await writeFile(path('again1.csv'), 'n,v\n1,"[1,2]"\n')
+  expect((await importing(...command)).code).toBe(3)
+  await writeFile(path('again2.csv'), 'n,v\n2,"[1,2]"\n')
+  expect((await importing(...command)).body.error).toMatchObject({
+    message: expect.stringContaining('was interrupted after 1 rows'),
+    hint: 'continue it with --resume, or begin again with --force=unfinished',
+  })
+  expect((await importing(...command, '--force=unfinished')).code).toBe(0)
+  for (const more of [[], ['--dry-run']]) {
+    const {body} = await importing(...command, ...more)
+    expect(body.error).toMatchObject({code: 'SPACE_EXIST', hint: expect.stringContaining('leave out --create')})
+  }
+  expect(await cluster.ask('GET', '/dbs/shop/spaces/again')).toMatchObject({doc_num: 2})
+})

@@ -247,7 +247,8 @@ function interrupted(thrown: unknown, {rows, refused}: ImportState, isFile: bool
  * The state is named after the uuid of the space, because a lost router may be what has interrupted the import. It is named
  * after a router if the routers do not tell a uuid, and by earlier versions.
  */
-async function statePathOf(session: Session, {file, schema, routers, options}: FileImport): Promise<string> {
+export async function statePathOf(session: Session, job: Pick<FileImport, 'file' | 'schema' | 'routers' | 'options'>) {
+  const {file, schema, routers, options} = job
   const {db, space} = schema
   const calls = await routerCalls(session, routers)
   const {data} = await calls.get(cachePath(db, space)).catch((thrown: unknown) => {
