@@ -5,6 +5,9 @@ export interface EncodedColumn {
   readonly type: 'text' | 'texts' | 'integer' | 'long' | 'float' | 'double' | 'date' | 'vector' | 'bool' | 'json'
 }
 
+/** The key of the note in a Parquet file that lists the columns of the type `json`. */
+export const jsonColumnsNote = 'vearchctl.json_columns'
+
 /** The value for a cell of a table, where JSON is its text. */
 export function tableValue(document: EncodedDocument, {name, type}: EncodedColumn): unknown {
   const value = document[name] ?? null

@@ -4,7 +4,7 @@ import {deserialize, serialize} from 'node:v8'
 import type {SchemaElement} from 'hyparquet'
 import {ByteWriter, ParquetWriter} from 'hyparquet-writer'
 import {parseDate} from '../entity/date.js'
-import {type EncodedColumn, type FileEncoder, tableValue} from './encoder.js'
+import {type EncodedColumn, type FileEncoder, jsonColumnsNote, tableValue} from './encoder.js'
 import {addChecksums} from './parquet-checksums.js'
 
 type Written = Pick<ParquetWriter, 'row_groups' | 'num_rows' | 'pendingIndexes'> & {readonly offset: number}
@@ -18,8 +18,10 @@ export class ParquetEncoder implements FileEncoder {
     state: Buffer | null,
   ) {
     const schema = [{name: 'root', num_children: columns.length}, ...columns.flatMap(elementsOf)]
+    const jsonColumns = columns.filter(({type}) => type === 'json').map(({name}) => name)
+    const kvMetadata = [{key: jsonColumnsNote, value: JSON.stringify(jsonColumns)}]
     // writes the first bytes of the file
-    this.#writer = new ParquetWriter({writer: this.#bytes, schema, createdBy: 'vearchctl'})
+    this.#writer = new ParquetWriter({writer: this.#bytes, schema, kvMetadata, createdBy: 'vearchctl'})
     if (state === null) return
     const {offset, ...written} = deserialize(state) as Written
     Object.assign(this.#writer, written)

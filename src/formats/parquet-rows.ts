@@ -12,10 +12,11 @@ import {
 } from 'hyparquet'
 import {compressors as unpackers} from 'hyparquet-compressors'
 import {renderDate} from '../entity/date.js'
-import {isObject, parseJson} from '../entity/json.js'
+import {isObject, jsonOrNull, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
 import {CodedError, misuse} from '../errors/coded-error.js'
+import {jsonColumnsNote} from './encoder.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {parquetValues} from './parquet-values.js'
 import type {Row, RowSource} from './row-source.js'
@@ -28,7 +29,7 @@ const groupBytesMax = 1024 ** 3
 
 const unnamedIndex = '__index_level_0__'
 
-export type ParquetRows = Pick<RowSource, 'columns' | 'pieces'>
+export type ParquetRows = Pick<RowSource, 'columns' | 'jsonColumns' | 'pieces'>
 
 /** Errors call the file `path`. `bytes.read` follows the rows. Errors: USAGE. */
 export async function parquetRows(file: DiskFile, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
@@ -37,7 +38,7 @@ export async function parquetRows(file: DiskFile, path: string, bytes: RowSource
   const metadata = await parquetMetadataAsync(buffer, {geoparquet: false}).catch(damaged(path))
   if (metadata.row_groups[0]?.columns.some((column) => column.crypto_metadata)) throw encrypted(path)
   const columns = parquetSchema(metadata).children.map(({element}) => element.name)
-  const range = rangeIndexOf(metadata)
+  const range = rangeIndexOf(noteOf(metadata, 'pandas'), metadata.num_rows)
   const index = range === null || columns.includes(range.name) ? null : range
   const rest = pieces({path, buffer, metadata, columns, index, bytes})
   const {value: first = []} = await rest.next()
@@ -49,7 +50,13 @@ export async function parquetRows(file: DiskFile, path: string, bytes: RowSource
     yield first.splice(0)
     yield* rest
   }
-  return {columns: distinct(names), pieces: all()}
+  const noted = noteOf(metadata, jsonColumnsNote)
+  return {columns: distinct(names), jsonColumns: Array.isArray(noted) ? noted : [], pieces: all()}
+}
+
+/** Null if the file has no such note, or if it is not JSON. */
+function noteOf({key_value_metadata: notes}: FileMetaData, name: string): unknown {
+  return jsonOrNull(notes?.find(({key}) => key === name)?.value ?? null)
 }
 
 interface Opened {
@@ -163,9 +170,8 @@ export interface RangeIndex {
 }
 
 /** Null unless the file has such an index, other than the row numbers. pandas, too, ignores a note that does not fit the number of rows. */
-function rangeIndexOf({key_value_metadata: notes = [], num_rows: rows}: FileMetaData): RangeIndex | null {
+function rangeIndexOf(note: unknown, rows: bigint): RangeIndex | null {
   try {
-    const note = parseJson(notes.find(({key}) => key === 'pandas')?.value ?? 'null')
     const index: unknown = isObject(note) && Array.isArray(note.index_columns) ? note.index_columns[0] : null
     if (!isObject(index) || index.kind !== 'range') return null
     const [start = 0n, stop = 0n, step = 1n] = [index.start, index.stop, index.step].map((each) => BigInt(String(each)))

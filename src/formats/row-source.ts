@@ -31,6 +31,8 @@ export interface RowSource {
   readonly usesSemicolons?: boolean
   /** JSON has no header: there, names are added while rows are read. */
   readonly columns: readonly string[]
+  /** The columns whose texts are JSON, if the file says so. */
+  readonly jsonColumns?: readonly string[]
   /** Pieces of rows, each small enough to be held in memory. To be read once. */
   readonly pieces: AsyncIterable<readonly Row[]>
   /** Closes the file. Idempotent. */

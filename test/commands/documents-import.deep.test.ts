@@ -395,3 +395,12 @@ test('--create says how to go on if the space exists', async () => {
   }
   expect(await cluster.ask('GET', '/dbs/shop/spaces/again')).toMatchObject({doc_num: 2})
 })
+
+test.each(['csv', 'parquet'])('--create keeps the json field of an export to .%s', async (ending) => {
+  const documents = [{a: 1}, 'text', -5].map((meta, at) => ({_id: `${at}`, meta, v: [1, 2]}))
+  await writeFile(path('meta.jsonl'), documents.map((document) => JSON.stringify(document)).join('\n'))
+  await importing(path('meta.jsonl'), '--into', `shop/to_${ending}`, '--create')
+  await runJson(['documents', 'export', `shop/to_${ending}`, '--to', path(`meta.${ending}`), '--conf', cluster.conf])
+  await importing(path(`meta.${ending}`), '--into', `shop/from_${ending}`, '--create')
+  expect(await documentsOf(`from_${ending}`, ['0', '1', '2'])).toEqual(documents)
+})

@@ -375,3 +375,43 @@ test('the hint quotes a column with an apostrophe for the shell', async () => {
     hint: `to leave them out: --skip 'owner'\\''s name'`,
   })
 })
+
+describe('an exported json field is proposed as one', () => {
+  async function exported(name: string, type: 'json' | 'text', values: readonly unknown[]) {
+    const columns = [
+      {name: 'meta', type},
+      {name: 'v', type: 'vector'},
+    ] as const
+    const encoder = await fileEncoder({path: name, format: null, guardsFormulas: true}, columns, null)
+    const documents = values.map((meta) => ({meta, v: [0.5, 1]}))
+    const parts = [await encoder.begin(), await encoder.add(documents), await encoder.end()]
+    const found = await imported(name, Buffer.concat(parts))
+    return [found.space.fields[0]?.type, found.documents.map((document) => Object(document).meta ?? null)]
+  }
+
+  test.each(['csv', 'tsv', 'jsonl', 'parquet'])('from .%s, if some values are objects or lists', async (ending) => {
+    for (const values of [
+      [{a: 1}, {b: [2n ** 60n]}],
+      [{a: 1}, 'text', '12', '', -5, true, null],
+      [['a'], 'b'],
+      [{}, 5],
+    ])
+      expect(await exported(`mixed.${ending}`, 'json', values)).toEqual(['json', values])
+  })
+
+  test.each([[['a', '1']], [[1, true]], [[null]], [[['a']]], [[[0.5, 2]]]])(
+    'from Parquet, also with %j',
+    async (values) => {
+      expect(await exported('plain.parquet', 'json', values)).toEqual(['json', values])
+    },
+  )
+
+  test('and a string field is not', async () => {
+    expect(await exported('texts.parquet', 'text', ['{"a": 1}'])).toEqual(['string', ['{"a": 1}']])
+    for (const values of [
+      ['{"a": 1}', 'a word'],
+      ['"Yes"', '"No"'],
+    ])
+      expect(await exported('texts.csv', 'text', values)).toEqual(['string', values])
+  })
+})

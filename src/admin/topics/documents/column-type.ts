@@ -1,5 +1,5 @@
 /** The type of field that keeps every cell of a column as it is, and is likely to take those of the next file. Pure. */
-import {isObject} from '../../../entity/json.js'
+import {isObject, jsonOrNull} from '../../../entity/json.js'
 import {Decimal} from '../../../formats/decimal.js'
 import {isNumberCell, standsForNothing} from './cell-value.js'
 import {writtenDate} from './written-date.js'
@@ -59,8 +59,10 @@ function structureType(cells: readonly unknown[], isWritten: boolean): 'string_a
   // `{}` may be an object, or the empty list of PostgreSQL.
   const texts = cells.map(String).filter((text) => text !== '{}')
   if (texts.length === 0) return 'json'
-  const structures = texts.map(writtenStructure)
-  if (!structures.includes(null) && !structures.every(areTexts)) return 'json'
+  // Beside objects and lists, a column of JSON may have numbers, truth values and quoted texts.
+  const values = texts.map((text) => writtenStructure(text) ?? jsonOrNull(text))
+  const hasNested = texts.length < cells.length || values.some(isNested)
+  if (hasNested && !values.includes(null) && !values.every(areTexts)) return 'json'
   return texts.map(writtenList).every(areTexts) ? 'string_array' : null
 }
 

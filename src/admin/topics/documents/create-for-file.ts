@@ -46,9 +46,8 @@ export async function creationFor(
   const {data} = await calls.get('/servers')
   const servers = objectsAmong(isObject(data) ? data.servers : [])
   const ofRows = proposeSpace({
-    ...{space: into.space, path: file.path, columns: file.source.columns, rows: file.head, map, skip, decimal},
-    searched,
-    format: file.source.format,
+    ...file.source,
+    ...{space: into.space, path: file.path, rows: file.head, map, skip, decimal, searched},
     vectors: await vectorSample(session, options),
     servers: Math.max(1, servers.length),
   })

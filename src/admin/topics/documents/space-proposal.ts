@@ -41,6 +41,7 @@ export interface ProposalInput extends Pick<ImportOptions, 'map' | 'skip' | 'dec
   readonly path: string
   readonly format?: FileFormat
   readonly columns: readonly string[]
+  readonly jsonColumns?: readonly string[]
   readonly rows: readonly Row[]
   /** The first vectors of a file of their own, and the field that they are for. */
   readonly vectors: {readonly field: string; readonly sample: readonly ArrayLike<unknown>[]} | null
@@ -69,7 +70,8 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
   if (first?.fault !== undefined && input.rows.every(({fault}) => fault !== undefined))
     throw misuse(sentence`no row of ${path} can be read; of the first: ${first.fault}`)
   const {columns, spread} = sampledColumns(input)
-  const lists = columns.map((column) => vectorsIn(column, path))
+  const isJson = ({column}: {column: string}) => input.jsonColumns?.includes(column) === true
+  const lists = columns.map((column) => (isJson(column) ? null : vectorsIn(column, path)))
   const others = [...spread, ...(vectors === null ? [] : [vectorField(vectors.field, vectors.sample)])]
   const longest = Math.max(0, ...lists.map((list) => list?.[0]?.length ?? 0), ...others.map((each) => each.dimension))
   const decimal = input.decimal ?? provedSign(columns)
@@ -82,8 +84,9 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
       return {...vectorField(name, list), ...(hasGaps ? {nullable: true} : {})}
     }
     const isSearched = input.searched?.includes(name) === true
+    const type = isSearched ? 'string' : isJson(column) ? 'json' : columnType(column, decimal)
     // A later gap would otherwise be stored as 0, or as a date in 1970.
-    const field = {name, type: isSearched ? 'string' : columnType(column, decimal), nullable: true} as const
+    const field = {name, type, nullable: true} as const
     if (!field.type.startsWith('string'))
       return {...field, index: {type: field.type === 'bool' ? 'BITMAP' : 'INVERTED'}}
     const isList = field.type === 'string_array'
