@@ -143,6 +143,8 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     const files = [...new Map(this.argvWords.map((path) => [path === '-' ? path : resolve(path), path])).values()]
     const into = this.#into(files)
     if (files.includes('-')) this.#checkInput()
+    if (files.length > 1 && this.flags.vectors !== undefined)
+      throw misuse(sentence`--vectors is for one file; import each file with its own vectors`)
     // Rows are garbage as soon as they are sent. By default, the heap grows to several times their size before it is cleared.
     setFlagsFromString('--heap-growing-percent=30')
     const watcher = new DocumentsProgress(this.env.clock, this.words.translate)

@@ -100,6 +100,8 @@ export const documentsChinese = {
   'name the right one with --encoding': '用 --encoding 指定正确的编码',
   'no import of {} into this space was interrupted': '没有中断过的把 {0} 导入此空间的操作',
   'no router is registered': '没有已注册的 router',
+  '--vectors is for one file; import each file with its own vectors':
+    '--vectors 只用于一个文件；请分别导入每个文件及其向量',
   'nothing is piped into the command': '没有通过管道输入内容',
   'packed with bzip2': '用 bzip2 压缩的文件',
   'packed with xz': '用 xz 压缩的文件',

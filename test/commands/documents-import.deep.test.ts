@@ -112,6 +112,8 @@ describe('into a space that exists', () => {
       {_id: '0', v: [0.1, 2]},
       {_id: '1', v: [3, 4]},
     ])
+    const both = await importing(path('n.csv'), path('short.csv'), ...into, '--vectors', path('v.npy'))
+    expect([both.code, both.body.error?.message]).toEqual([2, expect.stringContaining('--vectors is for one file')])
     const short = await importing(path('short.csv'), ...into, '--vectors', path('v.npy'))
     expect([short.code, short.body.error?.message]).toEqual([2, expect.stringMatching(/has 1 rows, and .*v.npy has 2/)])
   })
