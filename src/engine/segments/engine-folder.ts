@@ -6,6 +6,11 @@ import {BlockFile} from '../files/block-file.js'
 import type {EngineRuntime} from '../runtime/runtime.js'
 import {ReferenceCounted} from './reference-counted.js'
 
+export interface FilePlace {
+  readonly folder: string
+  readonly name: string
+}
+
 export class EngineFolder {
   /** While it is set, a file that is freed was not replaced: the engine is being opened or closed. */
   keepsFiles = true
@@ -21,8 +26,20 @@ export class EngineFolder {
     return this.runtime.here.disk
   }
 
-  newName(extension: 'segment' | 'vectors' | 'text'): string {
-    return `${this.nextFile++}.${extension}`
+  /**
+   * Names a new file for `write`. If that fails, it removes all files that begin with the name, because a thread that was
+   * lost could not.
+   */
+  async create<T>(extension: 'segment' | 'vectors' | 'text', write: (place: FilePlace) => Promise<T>): Promise<T> {
+    const {disk, path: folder} = this
+    const name = `${this.nextFile++}.${extension}`
+    try {
+      return await write({folder, name})
+    } catch (thrown) {
+      const left = (await disk.list(folder).catch(() => [])).filter((file) => file.startsWith(name))
+      await Promise.allSettled(left.map((file) => disk.remove(join(folder, file))))
+      throw thrown
+    }
   }
 
   /** Opens a file together with the reader of its content. */

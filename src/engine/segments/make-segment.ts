@@ -10,7 +10,7 @@ import {buildTextIndex} from '../text/build-text-index.js'
 import {buildVectorIndex, fullIndexRowsMin, type VectorIndexBuild} from '../vectors/build-vector-index.js'
 import type {BuildTurn} from '../vectors/slices.js'
 import type {VectorField} from '../vectors/vector-field.js'
-import type {EngineFolder, HeldFile} from './engine-folder.js'
+import type {EngineFolder, FilePlace, HeldFile} from './engine-folder.js'
 import {Deletes, type PartView} from './part.js'
 import {type EngineSchema, textIndexKey, vectorIndexKey} from './schema.js'
 import {OpenSegment, openDocuments, openIndex, releaseFiles, type SegmentIndex} from './segment.js'
@@ -41,7 +41,7 @@ const bytesPerMicro = 500
 /** Returns a segment with the live rows of the sources, of which there is at least one. */
 export async function rewriteParts(sources: readonly PartView[], job: SegmentJob): Promise<Rewritten> {
   const {folder, schema, isUrgent} = job
-  const input = {folder: folder.path, name: folder.newName('segment'), schema, sources: sources.map(sourceOf)}
+  const input = {folder: folder.path, schema, sources: sources.map(sourceOf)}
   const rows = sources.reduce((sum, {liveCount}) => sum + liveCount, 0)
   const expectedMicros = sources.reduce(
     (sum, {part}) => sum + part.count * microsPerRow + part.bytes / bytesPerMicro,
@@ -61,7 +61,9 @@ export async function rewriteParts(sources: readonly PartView[], job: SegmentJob
     }
   }
   const writeDocuments = async () => {
-    const {file, newRows} = await folder.runtime.build(writeSegment, input, {expectedMicros, caller: work, isUrgent})
+    const {file, newRows} = await folder.create('segment', (place) =>
+      folder.runtime.build(writeSegment, {...input, ...place}, {expectedMicros, caller: work, isUrgent}),
+    )
     return {documents: await openDocuments(folder, file, schema), newRows}
   }
   const [written] = await Promise.all([work.run(writeDocuments), work.run(buildFullIndexes)])
@@ -131,8 +133,9 @@ async function makeIndexes(
     for (const column of schema.texts) {
       const key = textIndexKey(column)
       await add(key, false, async () => {
-        const build = {folder: folder.path, name: folder.newName('text'), segment: documents.file.summary, column}
-        const file = await buildTextIndex(folder.runtime, build, {caller, isUrgent})
+        const file = await folder.create('text', (place) =>
+          buildTextIndex(folder.runtime, {...place, segment: documents.file.summary, column}, {caller, isUrgent}),
+        )
         return openIndex(folder, {key, isFull: false, file})
       })
     }
@@ -148,11 +151,12 @@ function isFullIndex(field: VectorField, rows: number, {isIndexed}: SegmentJob):
 }
 
 async function makeVectorIndex(
-  build: Omit<VectorIndexBuild, 'folder' | 'name'>,
+  build: Omit<VectorIndexBuild, keyof FilePlace>,
   {folder, caller, isUrgent}: SegmentJob,
 ): Promise<SegmentIndex> {
-  const place = {folder: folder.path, name: folder.newName('vectors')}
-  const file = await buildVectorIndex(folder.runtime, {...build, ...place}, {caller, isUrgent})
+  const file = await folder.create('vectors', (place) =>
+    buildVectorIndex(folder.runtime, {...build, ...place}, {caller, isUrgent}),
+  )
   return openIndex(folder, {key: vectorIndexKey(build.field), isFull: build.isFull, file})
 }
 

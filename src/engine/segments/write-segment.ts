@@ -21,12 +21,12 @@ import {
   vectorBlockBytes,
 } from '../vectors/stored-vectors.js'
 import type {VectorField} from '../vectors/vector-field.js'
+import type {FilePlace} from './engine-folder.js'
 import type {EngineSchema} from './schema.js'
 import {type TailRows, tailVectors} from './tail.js'
 
 export interface SegmentInput {
   readonly folder: string
-  readonly name: string
   readonly schema: EngineSchema
   /** `live` is null if all rows are live. At least one row must be. */
   readonly sources: readonly {readonly rows: FileSummary | TailRows; readonly live: Bitmap | null}[]
@@ -45,14 +45,15 @@ interface Source extends DocumentRows {
 const copiedBytesMax = 256 * 1024
 const rowsBetweenPauses = 8_192
 
-export const writeSegment: Task<SegmentInput, Pick<MergedOrder, 'newRows'> & {readonly file: FileSummary}> = {
-  name: 'writeSegment',
-  run: (input, thread) =>
-    withSources(input, thread, async (sources) => {
-      const {origins, newRows} = await orderOf(input, sources, thread.pause)
-      return {file: await write(input, sources, origins, thread), newRows}
-    }),
-}
+export const writeSegment: Task<SegmentInput & FilePlace, Pick<MergedOrder, 'newRows'> & {readonly file: FileSummary}> =
+  {
+    name: 'writeSegment',
+    run: (input, thread) =>
+      withSources(input, thread, async (sources) => {
+        const {origins, newRows} = await orderOf(input, sources, thread.pause)
+        return {file: await write(input, sources, origins, thread), newRows}
+      }),
+  }
 
 /** Tells beforehand which rows `writeSegment` writes. */
 export const orderRows: Task<SegmentInput, MergedOrder> = {
@@ -96,7 +97,7 @@ function vectorSection({name, since}: VectorField): string {
 }
 
 function write(
-  input: SegmentInput,
+  input: SegmentInput & FilePlace,
   sources: readonly Source[],
   origins: RowOrigins,
   thread: TaskThread,

@@ -5,15 +5,13 @@ import type {TextColumnSpec} from '../columns/column-spec.js'
 import {SegmentColumns} from '../columns/segment-columns.js'
 import {BlockFile} from '../files/block-file.js'
 import type {AnyTask, EngineRuntime, Task} from '../runtime/runtime.js'
+import type {FilePlace} from '../segments/engine-folder.js'
 import type {BuildTurn} from '../vectors/slices.js'
 import {writeTextIndex} from './write-text-index.js'
 
-export interface TextIndexBuild {
-  readonly folder: string
+export interface TextIndexBuild extends FilePlace {
   readonly segment: FileSummary
   readonly column: TextColumnSpec
-  /** Of the new file in the folder. */
-  readonly name: string
 }
 
 /** As if the whole segment were text. */

@@ -4,6 +4,7 @@ import type {FileSummary} from '../../env/files/file-summary.js'
 import {writeBlockFile} from '../files/block-file-writer.js'
 import {regionBytesMax} from '../runtime/arena.js'
 import type {AnyTask, EngineRuntime, Task} from '../runtime/runtime.js'
+import type {FilePlace} from '../segments/engine-folder.js'
 import {isWorthAdopting} from './adopt-graph.js'
 import {buildCodes, codesTasks} from './build-codes.js'
 import {buildGraph, graphTasks} from './build-graph.js'
@@ -26,9 +27,7 @@ import type {StoredVectors} from './stored-vectors.js'
 import type {VectorField} from './vector-field.js'
 import {indexRowsMax, type VectorIndex} from './vector-index.js'
 
-export interface VectorIndexBuild {
-  readonly folder: string
-  readonly name: string
+export interface VectorIndexBuild extends FilePlace {
   readonly field: VectorField
   readonly vectors: StoredVectors
   /** Whether the index gets the field's graph or lists, or only the codes that a scan needs. */

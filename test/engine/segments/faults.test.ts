@@ -2,7 +2,10 @@
 import {join} from 'node:path'
 import {expect, test} from 'vitest'
 import type {Projection, ReplicaEngine} from '../../../src/engine/engine.js'
+import {segmentEngines} from '../../../src/engine/segment-engine.js'
+import {systemClock} from '../../../src/env/clock.js'
 import {inlineEngines} from '../../harness/engines.js'
+import {inlineRuntime} from '../../harness/inline-runtime.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {SimDisk} from '../../harness/sim-disk.js'
 import {until} from '../../harness/until.js'
@@ -92,6 +95,29 @@ test('a failure of any disk call of a merge that builds a graph changes no docum
   expect(await engine.scan(0, 1e9, 1e9, everything)).toEqual(expected)
   await engine.close()
 })
+
+test.each(['writeSegment', 'vectors.write', 'buildTextIndex'])(
+  'a thread that is lost in %s leaves no file',
+  async (name) => {
+    const disk = new SimDisk(new SeededRandom(1))
+    const runtime = inlineRuntime({disk, clock: systemClock})
+    const engine = await segmentEngines({
+      ...runtime,
+      async build(task, input, options) {
+        const before = await disk.list('/live')
+        const output = await runtime.build(task, input, options)
+        if (task.name !== name) return output
+        const written = (await disk.list('/live')).find((file) => !before.includes(file))
+        await disk.link(`/live/${written}`, `/live/${written}.run0`)
+        throw new Error('the thread has ended')
+      },
+    })('/live', space)
+    write(engine, 0, 20)
+    await expect(engine.buildIndex()).rejects.toThrow('the thread has ended')
+    await engine.close()
+    expect(await disk.list('/live')).toEqual([])
+  },
+)
 
 test('writes wait for room when the disk is full, and go on when it has room again', async () => {
   const disk = new SimDisk(new SeededRandom(1))
