@@ -48,6 +48,8 @@ export interface OneServerOptions {
   /** The other members of the group. `rpc` reaches all of them. */
   readonly others?: readonly NodeId[]
   readonly isRemoved?: PartitionHost['isRemoved']
+  readonly settingsOf?: PartitionHost['settingsOf']
+  readonly raft?: Partial<PartitionHost['raft']>
   /** False if the metadata does not list the partition, which then stays closed. */
   readonly isListed?: boolean
 }
@@ -67,6 +69,8 @@ export async function serverOn(root: string, disk: Disk, options: OneServerOptio
     ...alone,
     ...(options.rpc === undefined ? {} : {rpc: options.rpc}),
     ...(options.others === undefined ? {} : membersWith(options.others)),
+    ...(options.settingsOf === undefined ? {} : {settingsOf: options.settingsOf}),
+    raft: {...alone.raft, ...options.raft},
     isRemoved: options.isRemoved ?? alone.isRemoved,
     env,
     config: {

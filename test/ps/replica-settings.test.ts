@@ -30,6 +30,26 @@ test('simultaneous changes of the settings of a replica are all in force, also a
   await second.stop()
 })
 
+test('replicas take the settings that no master has sent them, with one read for their space', async () => {
+  let [laterMs, reads, refresh_interval] = [0, 0, 5]
+  const clock = {...testEnv.clock, nowMs: () => testEnv.clock.nowMs() + laterMs}
+  const settingsOf = async () => {
+    reads++
+    return {refresh_interval}
+  }
+  const {partitions, stop} = await serverOn('/data', emptyDisk(), {clock, settingsOf})
+  onTestFinished(stop)
+  await partitions.create(partitionId(2), testSpace(2))
+  const inForce = () => partitions.opened().map(({settings, space}) => settings.refreshIntervalMs(space))
+  await expect.poll(inForce).toEqual([5, 5])
+  refresh_interval = 7
+  reads = 0
+  laterMs = 60_000
+  partitions.start()
+  await expect.poll(inForce).toEqual([7, 7])
+  expect(reads).toBe(1)
+})
+
 test('a data directory that cannot be measured does not keep the others from being measured', async () => {
   const [first, second] = [await mkdtemp(join(tmpdir(), 'measured-')), await mkdtemp(join(tmpdir(), 'measured-'))]
   const server = await serverOn(first, testEnv.disk, {otherRoots: [second]})

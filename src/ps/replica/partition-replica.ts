@@ -3,7 +3,7 @@ import type {NodeId, PartitionId} from '../../entity/ids.js'
 import type {Partition as PartitionRecord} from '../../entity/partition.js'
 import type {PartitionInfo} from '../../entity/report.js'
 import {sentence} from '../../entity/sentence.js'
-import type {Space} from '../../entity/space.js'
+import type {Space, SpaceConfig} from '../../entity/space.js'
 import type {Log} from '../../env/log.js'
 import type {Address} from '../../env/net/network.js'
 import {assert} from '../../errors/assert.js'
@@ -120,10 +120,7 @@ export class PartitionReplica {
     const {source, restoredIndex, ...open} = await withFilesLeft(files, () => openPartition(parts))
     this.#open = open
     // The settings may have changed while the server was down. The replica serves without waiting for them.
-    void this.settings.follow(async () => {
-      const current = await this.host.settingsOf?.(open.state.space)
-      return this.stopped ? null : (current ?? null)
-    })
+    void this.followSettings(this.host.settingsOf?.(open.state.space))
     this.#neededFiles = await this.files.needed()
     this.#events.info('partition.started', {
       source,
@@ -131,6 +128,14 @@ export class PartitionReplica {
       appliedIndex: open.state.appliedIndex,
       documents: open.state.engine.status().documents,
       ms: Math.round(clock.nowMs() - startedAt),
+    })
+  }
+
+  /** As `ReplicaSettings.follow`, for a read that has just begun. */
+  followSettings(reading: Promise<SpaceConfig | null> | undefined): Promise<void> {
+    return this.settings.follow(async () => {
+      const current = await reading
+      return this.stopped ? null : (current ?? null)
     })
   }
 

@@ -1,6 +1,6 @@
 /**
  * What a server does for its partitions in the background: it reopens failed ones, starts checkpoints and builds, measures disk
- * and memory, checks its files, and removes old data from quarantine.
+ * and memory, checks its files, follows the settings of spaces, and removes old data from quarantine.
  */
 
 import type {PartitionId} from '../../entity/ids.js'
@@ -26,6 +26,8 @@ const measureMs = 5_000
 const checkWaitMs = 200
 /** How often old data is removed from quarantine. */
 const expiryMs = 3_600_000
+/** How often the settings of the spaces are read. */
+const settingsMs = 60_000
 /** Limits on the concurrent background work of a node. They are separate, so that long builds do not starve checkpoints. */
 const runningMax = {checkpoints: 4, builds: 2}
 
@@ -47,11 +49,13 @@ export class Maintenance {
   #measuredAt = -Infinity
   #checkingDisk: Promise<void> | null = null
   #expiredAt = -Infinity
+  #settingsDueAt: number
 
   constructor(
     private readonly host: PartitionHost,
     private readonly kept: KeptPartitions,
   ) {
+    this.#settingsDueAt = host.env.clock.nowMs() + settingsMs
     this.incidents = new Incidents(host.env.clock)
     this.scrubber = new Scrubber(host.env, kept.opened, host.config.ps.scrub_interval * 1_000, (partition, signal) =>
       compareReplicas(host, partition, signal),
@@ -122,6 +126,7 @@ export class Maintenance {
         await this.measure().catch((thrown) => env.log.warn('ps.measure.failed', {error: String(thrown)}))
         void this.#checkDisk()
       }
+      if (now >= this.#settingsDueAt) void this.#followSettings()
       void this.scrubber.tick(this.kept.stopping)
       const pinning = new Set(this.host.sharedLog.pinned())
       for (const [id, lifecycle] of [...this.kept.lifecycles])
@@ -162,6 +167,18 @@ export class Maintenance {
         this.#checkingDisk = null
       })
     return this.#checkingDisk
+  }
+
+  /** A master sends changed settings once, and not to a learner or to a replica that it cannot reach at that time. */
+  async #followSettings(): Promise<void> {
+    this.#settingsDueAt = Infinity
+    const serving = this.kept.opened().filter(({stopped}) => !stopped)
+    for (const partitions of groupBy(serving, ({space}) => space.id).values()) {
+      const space = partitions.find(({stopped}) => !stopped)?.space
+      const reading = space && this.host.settingsOf?.(space)
+      await Promise.all(partitions.map((partition) => partition.followSettings(reading)))
+    }
+    this.#settingsDueAt = this.host.env.clock.nowMs() + settingsMs
   }
 
   async #removeExpired(): Promise<void> {
