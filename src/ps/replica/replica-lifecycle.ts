@@ -190,7 +190,7 @@ export class ReplicaLifecycle {
         await files.writeJoined({change: await files.joinedBy(), joinPoint})
         await this.#close()
       }
-      if (this.#partition === null) await this.#open()
+      if (this.#partition === null) await this.#openAgain()
       return
     }
     await this.quarantine(`replica change ${change} starts with an empty replica on this node`)
@@ -228,7 +228,7 @@ export class ReplicaLifecycle {
       throw refused(sentence`partition ${this.id} has a leader: node ${leadership.leader}`)
     await this.files.forgetJoinPoint()
     await this.#close()
-    const partition = await this.#open({isAlone: true})
+    const partition = await this.#openAgain({isAlone: true})
     await partition.writes.updateSpace(space)
     // From this checkpoint on, the replica is alone after a restart as well.
     await partition.flush()
@@ -317,7 +317,7 @@ export class ReplicaLifecycle {
     await this.files.takeStop()
     await this.host.damage?.healed(this.id)
     parts.events.warn('partition.salvaged', {...loss})
-    await this.#open()
+    await this.#openAgain()
     return loss
   }
 
@@ -382,16 +382,28 @@ export class ReplicaLifecycle {
       await this.#close()
       await this.#openOrRestore(failure)
     } catch (thrown) {
-      if (this.isConverting) return
-      const {clock, log} = this.host.env
-      const error = toCodedError(thrown)
-      // After a full disk the partition is retried soon: an operator who has made room waits for it, and checking costs
-      // nothing.
-      const mostMs = error.errorName === 'PARTITION_RESOURCE_EXHAUSTED' ? retryFirstMs : retryMostMs
-      const waitMs = Math.min(mostMs, retryFirstMs * 2 ** (attempts - 1))
-      this.#failure = {error, attempts, retryAt: clock.nowMs() + waitMs}
-      log.error('partition.open.failed', {partitionId: this.id, error: error.message, attempts, retryInMs: waitMs})
+      this.#noteFailure(thrown, attempts)
     }
+  }
+
+  /** Opens a partition that an operation has closed. A failure is recorded as well as thrown, so that the partition is retried. */
+  #openAgain({isAlone = false} = {}): Promise<PartitionReplica> {
+    return this.#open({isAlone}).catch((thrown: unknown) => {
+      this.#noteFailure(thrown, 1)
+      throw thrown
+    })
+  }
+
+  #noteFailure(thrown: unknown, attempts: number): void {
+    if (this.isConverting) return
+    const {clock, log} = this.host.env
+    const error = toCodedError(thrown)
+    // After a full disk the partition is retried soon: an operator who has made room waits for it, and checking costs
+    // nothing.
+    const mostMs = error.errorName === 'PARTITION_RESOURCE_EXHAUSTED' ? retryFirstMs : retryMostMs
+    const waitMs = Math.min(mostMs, retryFirstMs * 2 ** (attempts - 1))
+    this.#failure = {error, attempts, retryAt: clock.nowMs() + waitMs}
+    log.error('partition.open.failed', {partitionId: this.id, error: error.message, attempts, retryInMs: waitMs})
   }
 
   /**
