@@ -12,7 +12,7 @@ import {segmentRowsMax} from '../vectors/build-vector-index.js'
 import type {EngineFolder} from './engine-folder.js'
 import {type Rewritten, reindexSegment, rewriteParts, type SegmentJob} from './make-segment.js'
 import {buildGroups, liveBytesOf, type MergeLimits, nextMerge} from './merge-policy.js'
-import type {Part} from './part.js'
+import type {Part, PartView} from './part.js'
 import type {PartList} from './part-list.js'
 import {indexKeysOf, vectorIndexKey} from './schema.js'
 import type {OpenSegment} from './segment.js'
@@ -163,15 +163,10 @@ export class Merges {
     return segment.isIndexed && keys.every((key) => segment.indexFor(key) !== undefined)
   }
 
-  /** A segment that was made for a smaller index may have too many rows for the present one, and then becomes several. */
   async #rewrite(group: readonly OpenSegment[], job: SegmentJob): Promise<void> {
-    const views = group.map((segment) => segment.view())
-    const {rowsMax} = this.#limits
-    const large = views.find(({liveCount}) => views.length === 1 && liveCount > rowsMax)
     const rewritten: Rewritten[] = []
     try {
-      for (const sources of large?.inPieces(rowsMax).map((piece) => [piece]) ?? [views])
-        if (sources.some(({liveCount}) => liveCount > 0)) rewritten.push(await rewriteParts(sources, job))
+      for (const sources of piecesOf(group, this.#limits)) rewritten.push(await rewriteParts(sources, job))
     } catch (thrown) {
       for (const {segment} of rewritten) segment.release()
       throw thrown
@@ -204,6 +199,17 @@ export class Merges {
     if (isDamage(thrown)) this.onDamage(thrown)
     if (!this.#caller.aborted) this.fault = thrown instanceof Error ? thrown.message : String(thrown)
   }
+}
+
+/**
+ * Returns the sources of each segment that the group becomes; none if no row is live. A segment that was made for a smaller
+ * index may have too many rows for the present one, and then becomes several.
+ */
+function piecesOf(group: readonly OpenSegment[], {rowsMax}: MergeLimits): PartView[][] {
+  const views = group.map((segment) => segment.view())
+  const large = views.find(({liveCount}) => views.length === 1 && liveCount > rowsMax)
+  if (large !== undefined) return large.inPieces(rowsMax).map((piece) => [piece])
+  return views.some(({liveCount}) => liveCount > 0) ? [views] : []
 }
 
 /** Aborts when `caller` does, or when one of the current indexes is dropped. It stays aborted if that index is added again. */

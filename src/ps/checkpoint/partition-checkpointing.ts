@@ -49,7 +49,7 @@ export interface CheckpointingParts extends ReplicaRecords {
 
 export class PartitionCheckpointing {
   readonly #turns = new Turns()
-  readonly upkeep: Upkeep
+  readonly #upkeep: Upkeep
   /** The state of the newest checkpoint. Commands that were replayed since then count as changes. */
   #last: {readonly index: number; readonly bytes: number; readonly documents: number; readonly atMs: number}
   /** The latest change to the documents or the engine's files, and when the next cleanup is due. */
@@ -58,13 +58,18 @@ export class PartitionCheckpointing {
   #isClosed = false
 
   constructor(private readonly parts: CheckpointingParts) {
-    this.upkeep = new Upkeep(parts.env.clock, parts.events)
+    this.#upkeep = new Upkeep(parts.env.clock, parts.events)
     this.#last = {index: parts.checkpointedIndex, bytes: 0, documents: 0, atMs: parts.env.clock.nowMs()}
+  }
+
+  /** As `Upkeep.lastFailure`. */
+  get lastFailure(): Error | null {
+    return this.#upkeep.lastFailure
   }
 
   /** Starts any work that is due and returns its promise, or null. `isPinning`: the partition pins old WAL segments on disk. */
   tick(isPinning: boolean): Promise<void> | null {
-    return this.upkeep.begin(() => this.#due(isPinning))
+    return this.#upkeep.begin(() => this.#due(isPinning))
   }
 
   /** Takes a checkpoint if documents have changed; it is durable on return. */

@@ -204,7 +204,7 @@ export class PartitionReplica {
   }
 
   get checkpointFailure(): Error | null {
-    return this.#open?.checkpointing.upkeep.lastFailure ?? null
+    return this.#open?.checkpointing.lastFailure ?? null
   }
 
   /** The members that did not answer this leader at the last tick. */
