@@ -13,6 +13,6 @@ export default class AuditList extends BaseCommand<typeof AuditList> {
   ]
 
   async run() {
-    return shown(await listAudit(await this.session.journal(), this.env.disk), auditView)
+    return shown(await listAudit(await this.session.journal()), auditView)
   }
 }

@@ -13,6 +13,6 @@ export default class AuditShow extends BaseCommand<typeof AuditShow> {
 
   async run() {
     const [journal, cluster] = await Promise.all([this.session.journal(), this.session.cluster()])
-    return shown(await showAudit(journal, this.env.disk, new Keys(cluster), this.args.txn), auditedFieldView)
+    return shown(await showAudit(journal, new Keys(cluster), this.args.txn), auditedFieldView)
   }
 }

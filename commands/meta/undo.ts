@@ -15,7 +15,7 @@ export default class MetaUndo extends BaseCommand<typeof MetaUndo> {
   async run() {
     const {prepareUndo} = await import('../../src/admin/topics/meta/undo.js')
     const [meta, journal] = await Promise.all([this.session.reading(), this.session.journal()])
-    const prepared = await prepareUndo(meta, await journal.changes(this.env.disk), this.args.txn ?? null)
+    const prepared = await prepareUndo(meta, await journal.changes(), this.args.txn ?? null)
     return this.change(prepared, changedView)
   }
 }

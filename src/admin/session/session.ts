@@ -144,7 +144,7 @@ export class Session {
       const revision = await sampledRevision(this, this.target.snapshot, time)
       if (revision !== null) return this.readingAt(revision)
     }
-    const journal = this.target.snapshot === null ? await (await this.journal()).changes(this.env.disk) : []
+    const journal = this.target.snapshot === null ? await (await this.journal()).changes() : []
     const readingAt = (revision: number | null) => this.readingAt(revision)
     const revision = await revisionAt({timeMs, readingAt, journal})
     return this.readingAt(revision, ` (state at ${new Date(timeMs).toISOString()})`)
@@ -227,7 +227,6 @@ export class Session {
       store: () => this.#store(),
       journal,
       made: this.#changes,
-      disk: this.env.disk,
       keys: new Keys(cluster),
       place,
       context,
@@ -240,7 +239,7 @@ export class Session {
   /** The journal of the changes made from this machine. */
   async journal(): Promise<Journal> {
     const {Journal, journalPath} = await import('./changes/journal.js')
-    return new Journal(journalPath(this.options.stateDirectory, await this.cluster()))
+    return new Journal(this.env.disk, journalPath(this.options.stateDirectory, await this.cluster()))
   }
 
   /** URLs without a path, in the order in which the masters are to be asked. */

@@ -166,7 +166,7 @@ async function withHistory(snapshot: ClusterSnapshot, session: Session, meta: Me
   const {formerRecords} = await import('./former-records.js')
   const former = await formerRecords(session, meta)
   const [{deletionsIn}, journal] = await Promise.all([import('../session/changes/deletions.js'), session.journal()])
-  return {...snapshot, former, deletions: deletionsIn(await journal.changes(session.env.disk).catch(() => []))}
+  return {...snapshot, former, deletions: deletionsIn(await journal.changes().catch(() => []))}
 }
 
 /** The operating system answers, however busy the process is. */

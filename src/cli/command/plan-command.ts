@@ -168,7 +168,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   async #showChanges(plan: Plan, since: number) {
     const {session} = this
     const history = await (await planJournal(session)).keep(plan)
-    const journal = await (await session.journal()).changes(this.env.disk)
+    const journal = await (await session.journal()).changes()
     const [then, now] = await Promise.all([session.readingAt(since), session.readAnew()])
     const {broken, notes, harmless} = await changesUnder(plan, {fromStep: firstCondition(history), then, now, journal})
     const reasons = broken.map((each) => messageText(each))

@@ -33,12 +33,11 @@ beforeEach(async () => {
   path = join(await mkdtemp(join(directory, 'state-')), 'journal-c.jsonl')
 })
 
-const writer = (journal = new Journal(path), made: MadeChange[] = []) =>
+const writer = (journal = new Journal(systemDisk, path), made: MadeChange[] = []) =>
   new GuardedWriter({
     store: async () => metadata.store,
     journal,
     made,
-    disk: systemDisk,
     keys: new Keys('c'),
     place: 'the test',
     context: 'dev',
@@ -171,7 +170,7 @@ test.each<[Outcome, string, string[]]>([
 ])('after a request with the outcome %s, the record that was changed for it is %s', async (outcome, value, listed) => {
   await put('/c/a', 'old')
   const made: MadeChange[] = []
-  const own = writer(new Journal(path), made)
+  const own = writer(new Journal(systemDisk, path), made)
   const error = new CodedError('SERVICE_UNAVAILABLE', '', {outcome})
   const send = () => own.request({action: 'test', request: 'call'}, () => Promise.reject(error))
   await expect(own.applyFor('test', [{key: '/c/a', before: await read('/c/a'), after: 'new'}], send)).rejects.toBe(

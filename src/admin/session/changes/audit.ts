@@ -5,7 +5,6 @@
  * them.
  */
 import {sentence} from '../../../entity/sentence.js'
-import type {Disk} from '../../../env/disk.js'
 import {notFound} from '../../../errors/coded-error.js'
 import type {Keys} from '../../../meta/keys.js'
 import type {Listing} from '../listing.js'
@@ -21,8 +20,8 @@ export interface AuditRow extends Pick<BegunEntry, 'txn' | 'at' | 'action' | 'co
 }
 
 /** Newest first. */
-export async function listAudit(journal: Journal, disk: Disk): Promise<Listing<AuditRow>> {
-  const rows = (await journal.changes(disk)).toReversed().map(auditRow)
+export async function listAudit(journal: Journal): Promise<Listing<AuditRow>> {
+  const rows = (await journal.changes()).toReversed().map(auditRow)
   return {rows, source: journal.path, warnings: []}
 }
 
@@ -31,8 +30,8 @@ export interface AuditedField extends FieldChange {
 }
 
 /** The values that one change replaced, field by field. Errors: NOT_FOUND. */
-export async function showAudit(journal: Journal, disk: Disk, keys: Keys, txn: string): Promise<Listing<AuditedField>> {
-  const change = (await journal.changes(disk)).find(({begun}) => begun.txn === txn)
+export async function showAudit(journal: Journal, keys: Keys, txn: string): Promise<Listing<AuditedField>> {
+  const change = (await journal.changes()).find(({begun}) => begun.txn === txn)
   if (change === undefined) {
     throw notFound(sentence`change ${txn} does not exist in ${journal.path}`, 'vearchctl audit list')
   }

@@ -12,7 +12,6 @@
 import {Buffer} from 'node:buffer'
 import type {NodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
-import type {Disk} from '../../../env/disk.js'
 import type {Env} from '../../../env/env.js'
 import {CodedError, toCodedError} from '../../../errors/coded-error.js'
 import {highestStoredIds} from '../../../meta/highest-ids.js'
@@ -49,7 +48,6 @@ export interface GuardedWriterOptions extends Pick<Env, 'clock' | 'random'> {
   readonly journal: Journal
   /** The changes of the command so far, to which the writer adds. */
   readonly made: MadeChange[]
-  readonly disk: Pick<Disk, 'readFile'>
   readonly keys: Keys
   readonly place: string
   readonly context: string | null
@@ -89,8 +87,8 @@ export class GuardedWriter {
       )
       if (succeeded) return {value: revision, revision}
       const now = results.map((result) => (result.type === 'get' ? result.kv : null))
-      const {journal, disk, made} = this.options
-      throw conflictError(changes, now, await journal.changes(disk), made.length === 0)
+      const {journal, made} = this.options
+      throw conflictError(changes, now, await journal.changes(), made.length === 0)
     })
   }
 

@@ -55,12 +55,15 @@ export interface JournalledChange {
 export const undoPrefix = 'meta undo '
 
 export class Journal {
-  constructor(readonly path: string) {}
+  constructor(
+    private readonly disk: Pick<Disk, 'readFile'>,
+    readonly path: string,
+  ) {}
 
   /** Oldest first. Incomplete and foreign lines are skipped. */
-  async changes(disk: Pick<Disk, 'readFile'>): Promise<readonly JournalledChange[]> {
+  async changes(): Promise<readonly JournalledChange[]> {
     const changes = new Map<string, JournalledChange>()
-    for (const line of objectLines(await disk.readFile(this.path))) {
+    for (const line of objectLines(await this.disk.readFile(this.path))) {
       if (typeof line.txn !== 'string') continue
       const entry = line as unknown as JournalEntry
       const change = changes.get(entry.txn)

@@ -91,9 +91,8 @@ async function* metadataEvents(session: Session, {since: wanted, signal}: EventO
 }
 
 async function firstRevision(session: Session, agoMs: number): Promise<number | 'all'> {
-  const {clock, disk} = session.env
-  const journal = await (await session.journal()).changes(disk)
-  const timeMs = clock.wallMs() - agoMs
+  const journal = await (await session.journal()).changes()
+  const timeMs = session.env.clock.wallMs() - agoMs
   const before = await revisionBefore({timeMs, readingAt: (at) => session.readingAt(at), journal})
   return before === null ? 'all' : before + 1
 }
