@@ -11,8 +11,7 @@ export interface Snapshots {
   send(to: NodeId, snapshot: SnapshotMeta): Promise<void>
   /**
    * Replaces the state on disk by the received one, and lets the log continue after it; both are durable on return.
-   * Resolves to true if the running state machine has the new state. Resolves to false if a new state machine must be
-   * opened from disk, which ends this replica.
+   * The replica then ends, and its owner opens a new one from disk.
    */
-  install(snapshot: SnapshotMeta): Promise<boolean>
+  install(snapshot: SnapshotMeta): Promise<void>
 }

@@ -141,14 +141,13 @@ export class PartitionSnapshots implements Snapshots {
     )
   }
 
-  async install({index, term}: SnapshotMeta): Promise<boolean> {
+  async install({index, term}: SnapshotMeta): Promise<void> {
     const {env, checkpoints, log, superseded, events} = this.parts
     await checkpoints.adopt(index)
     await log.truncatePrefix(index, term)
     await env.failpoints.hit('snapshot.install.after')
     events.info('partition.snapshot.arrived', {index})
     superseded()
-    return false
   }
 
   stop(): void {

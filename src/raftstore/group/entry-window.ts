@@ -73,13 +73,6 @@ export class EntryWindow {
     return run
   }
 
-  /** Empties the window after the state was replaced by one from another node. */
-  clear(): void {
-    this.#recent.length = 0
-    this.#recentBytes = 0
-    this.#loaded = []
-  }
-
   #cutFrom(index: number): void {
     while ((this.#recent.at(-1)?.index ?? 0) >= index) {
       const entry = this.#recent.pop()

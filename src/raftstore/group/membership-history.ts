@@ -20,11 +20,6 @@ export class MembershipHistory {
     if (changes.length > 0) this.#known = [...this.#known, ...changes]
   }
 
-  /** The state was replaced by one from another node. */
-  restart(change: MembershipChangeAt): void {
-    this.#known = [change]
-  }
-
   /** Returns the membership in force at `index`, which must not be below an index that was passed before. */
   at(index: number): Membership {
     const from = this.#known.findLastIndex((change) => change.index <= index)

@@ -384,13 +384,8 @@ export class RaftReplica<Result> {
   async #install({snapshot}: Ready): Promise<void> {
     assert(snapshot !== null, 'the ready batch has a snapshot')
     await this.#applier.idle()
-    if (!(await this.parts.snapshots.install(snapshot))) {
-      this.#end(this.#closed('unknown'))
-      return
-    }
-    this.#window.clear()
-    this.#memberships.restart(snapshot)
-    this.#barriers.applied(snapshot.index)
+    await this.parts.snapshots.install(snapshot)
+    this.#end(this.#closed('unknown'))
   }
 
   #applied(entries: readonly Entry[], results: readonly Result[]): void {

@@ -66,6 +66,7 @@ export class Node implements Snapshots {
   #log: WriteAheadLog | null = null
   #host: RaftHost | null = null
   #replica: RaftReplica<string> | null = null
+  #reopening: Promise<void> = Promise.resolve()
   isUp = false
   isDiskFull = false
   readonly catchingUp = new Pool('reads of the log', {running: 1, waiting: 2})
@@ -90,10 +91,6 @@ export class Node implements Snapshots {
     const env = systemEnv(silentLog)
     const log = new WriteAheadLog({...env, disk: this.#disk}, {directory: this.directory})
     await log.start()
-    const machine = new TextStateMachine()
-    const {meta, texts} = this.#image ?? {meta: {index: 0, term: 0, membership: initial}, texts: []}
-    machine.texts = [...texts]
-    machine.appliedIndex = meta.index
     const raftHost = new RaftHost(env, {
       cluster: 'test',
       node: this.id,
@@ -105,11 +102,23 @@ export class Node implements Snapshots {
     const ports = await raftHost.start()
     const own = {heartbeat: {host, port: ports.heartbeat}, replicate: {host, port: ports.replicate}}
     this.network.addresses.set(this.id, await this.network.advertise(own))
+    this.#log = log
+    this.#host = raftHost
+    await this.#open(raftHost, initial)
+    this.isUp = true
+  }
+
+  /** Opens a replica from the latest image. */
+  async #open(raftHost: RaftHost, initial: Membership): Promise<void> {
+    const machine = new TextStateMachine()
+    const {meta, texts} = this.#image ?? {meta: {index: 0, term: 0, membership: initial}, texts: []}
+    machine.texts = [...texts]
+    machine.appliedIndex = meta.index
     const replica = new RaftReplica<string>({
-      env,
+      env: systemEnv(silentLog),
       group,
       node: this.id,
-      log: log.group(group),
+      log: this.log.group(group),
       machine,
       state: {term: meta.term, membership: meta.membership},
       snapshots: this,
@@ -123,10 +132,7 @@ export class Node implements Snapshots {
     await replica.start()
     raftHost.add(replica)
     this.machine = machine
-    this.#log = log
-    this.#host = raftHost
     this.#replica = replica
-    this.isUp = true
   }
 
   /** The real disk, which refuses writes while `isDiskFull` is set. */
@@ -143,6 +149,7 @@ export class Node implements Snapshots {
   async kill(): Promise<void> {
     this.isUp = false
     this.network.addresses.delete(this.id)
+    await this.#reopening
     await this.#host?.stop()
     await this.#replica?.stop()
     await this.#log?.close()
@@ -172,14 +179,16 @@ export class Node implements Snapshots {
     peer.arrived.set(index, this.#image)
   }
 
-  async install({index, term}: SnapshotMeta): Promise<boolean> {
+  async install({index, term}: SnapshotMeta): Promise<void> {
     const image = this.arrived.get(index)
     if (image === undefined) throw new Error('the image must arrive before its message')
     this.#image = image
-    this.machine.texts = [...image.texts]
-    this.machine.appliedIndex = index
     await this.log.group(group).truncatePrefix(index, term)
-    return true
+    this.#reopening = this.replica.stop().then(async () => {
+      if (!this.isUp || this.#host === null) return
+      this.#host.remove(group)
+      await this.#open(this.#host, image.meta.membership)
+    })
   }
 }
 
