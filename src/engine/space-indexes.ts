@@ -3,7 +3,7 @@
  * called `__idx__<field>_<type>`, as in Vearch.
  */
 
-import {type AnalyserName, analyserNames, FieldType, type IndexSpec, isScalarIndexType} from '../entity/field.js'
+import {type AnalyserName, analyserNames, type IndexSpec, isScalarIndexType} from '../entity/field.js'
 import {oncePer} from '../entity/maps.js'
 import type {Space} from '../entity/space.js'
 import {CodedError} from '../errors/coded-error.js'
@@ -26,21 +26,17 @@ export const indexesOf = oncePer(listed)
 
 function listed(space: FieldsAndIndexes): readonly SpaceIndex[] {
   const byName = new Map<string, SpaceIndex>()
+  // `field` is the field in which an inline index is defined.
   const add = (spec: IndexSpec | undefined, field?: string) => {
     if (spec === undefined) return
-    const index = toSpaceIndex(spec, field)
-    if (!byName.has(index.name)) byName.set(index.name, index)
+    const fields = spec.field_names?.length ? spec.field_names : [spec.field_name ?? field ?? '']
+    const name = spec.name || `__idx__${fields[0]}_${spec.type}`
+    if (!byName.has(name)) byName.set(name, {name, type: spec.type, fields, params: spec.params ?? {}})
   }
   for (const [name, property] of Object.entries(space.space_properties)) add(property.index, name)
   for (const field of space.fields) add(field.index, field.name)
   for (const spec of space.indexes ?? []) add(spec)
   return [...byName.values()]
-}
-
-/** `field` is the field in which an inline index is defined. */
-export function toSpaceIndex(spec: IndexSpec, field?: string): SpaceIndex {
-  const fields = spec.field_names?.length ? spec.field_names : [spec.field_name ?? field ?? '']
-  return {name: spec.name || `__idx__${fields[0]}_${spec.type}`, type: spec.type, fields, params: spec.params ?? {}}
 }
 
 /** Returns the scalar fields that filters can use; a COMPOSITE index covers each of its fields. */
@@ -78,12 +74,4 @@ export function requireVectorIndex(space: FieldsAndIndexes, field: string): void
 
 function vectorIndexOn(space: FieldsAndIndexes, field: string): SpaceIndex | undefined {
   return indexesOf(space).find((index) => index.fields[0] === field && !isScalarIndexType(index.type))
-}
-
-export function vectorFieldsOf(
-  space: FieldsAndIndexes,
-): readonly {readonly name: string; readonly dimension: number}[] {
-  return Object.entries(space.space_properties)
-    .filter(([, property]) => property.field_type === FieldType.vector)
-    .map(([name, property]) => ({name, dimension: property.dimension ?? 0}))
 }

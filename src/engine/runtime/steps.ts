@@ -12,16 +12,7 @@ export function runSteps<Result>(steps: Steps<Result>, pause: TaskPause): Awaita
     const step = steps.next()
     if (step.done) return step.value
     const paused = pause()
-    if (paused !== undefined) return finishSteps(steps, paused, pause)
-  }
-}
-
-async function finishSteps<Result>(steps: Steps<Result>, paused: Promise<void>, pause: TaskPause): Promise<Result> {
-  await paused
-  for (;;) {
-    const step = steps.next()
-    if (step.done) return step.value
-    await pause()
+    if (paused !== undefined) return paused.then(() => runSteps(steps, pause))
   }
 }
 

@@ -25,7 +25,9 @@ let dictionary: Jieba | null = null
 
 /** Returns the words in order; a word that occurs several times is returned as often. */
 export function textWords(text: string): string[] {
-  return beyondAscii.test(text) ? wordsOfAnyScript(text) : wordsOfAscii(text)
+  return beyondAscii.test(text)
+    ? cutWords(withoutAccents(text).toLowerCase(), (word) => word, false)
+    : wordsOfAscii(text)
 }
 
 /** The length of a text for its score: that of its words with a space between them. */
@@ -39,10 +41,6 @@ export function wordsLength(words: readonly string[]): number {
 function wordsOfAscii(text: string): string[] {
   const words = text.toLowerCase().match(asciiWords) ?? []
   return words.some((word) => word.length > wordMax) ? words.map((word) => word.slice(0, wordMax)) : words
-}
-
-function wordsOfAnyScript(text: string): string[] {
-  return cutWords(withoutAccents(text).toLowerCase(), (word) => word, false)
 }
 
 export function withoutAccents(text: string): string {

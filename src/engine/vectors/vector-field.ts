@@ -1,12 +1,12 @@
 /** What the engine knows of a vector field, as plain data that can go to any thread. */
 
-import {isNormalised} from '../../entity/field.js'
+import {FieldType, isNormalised} from '../../entity/field.js'
 import {oncePer} from '../../entity/maps.js'
 import {fieldSince, type Space} from '../../entity/space.js'
 import type {Effort, Params, Structure} from '../index-types/index-type.js'
 import {vectorIndexType} from '../index-types/registry.js'
 import {indexMetric} from '../metric.js'
-import {vectorFieldsOf, vectorIndexOf} from '../space-indexes.js'
+import {vectorIndexOf} from '../space-indexes.js'
 import type {VectorShape} from './stored-vectors.js'
 
 export interface VectorField extends VectorShape {
@@ -27,7 +27,9 @@ type Schema = Pick<Space, 'fields' | 'indexes' | 'space_properties' | 'field_cha
 
 /** Records of spaces do not change, and every search asks for the fields. */
 export const vectorFields = oncePer((space: Schema): readonly VectorField[] =>
-  vectorFieldsOf(space).map(({name, dimension}) => described(space, name, dimension)),
+  Object.entries(space.space_properties)
+    .filter(([, {field_type}]) => field_type === FieldType.vector)
+    .map(([name, {dimension = 0}]) => described(space, name, dimension)),
 )
 
 function described(space: Schema, name: string, dimension: number): VectorField {
