@@ -33,9 +33,11 @@ const ranges: ReadonlyMap<FieldType, {readonly min: bigint; readonly max: bigint
 
 export function boundOf(type: FieldType, operator: RangeOperator, value: number | bigint): Bound {
   const range = ranges.get(type)
-  if (range === undefined)
-    return floating(operator, type === FieldType.float ? Math.fround(Number(value)) : Number(value))
-  if (typeof value === 'number' && !Number.isInteger(value)) return fractional(type, operator, value)
+  const number = type === FieldType.float ? Math.fround(Number(value)) : Number(value)
+  if (Number.isNaN(number)) return operator === '!='
+  if (!Number.isFinite(number)) return beyond(operator, number > 0 ? '<' : '>')
+  if (range === undefined) return {operator, value: number === 0 ? 0 : number}
+  if (!Number.isInteger(number)) return fractional(type, operator, number)
   const whole = BigInt(value)
   if (whole > range.max) return beyond(operator, '<')
   if (whole < range.min) return beyond(operator, '>')
@@ -54,13 +56,6 @@ function beyond(operator: RangeOperator, side: '<' | '>'): boolean {
 }
 
 function fractional(type: FieldType, operator: RangeOperator, value: number): Bound {
-  if (operator === '=' || operator === '!=' || Number.isNaN(value)) return operator === '!='
-  if (!Number.isFinite(value)) return beyond(operator, value > 0 ? '<' : '>')
+  if (operator === '=' || operator === '!=') return operator === '!='
   return operator.startsWith('<') ? boundOf(type, '<=', Math.floor(value)) : boundOf(type, '>=', Math.ceil(value))
-}
-
-function floating(operator: RangeOperator, value: number): Bound {
-  if (Number.isNaN(value)) return operator === '!='
-  if (!Number.isFinite(value)) return beyond(operator, value > 0 ? '<' : '>')
-  return {operator, value: value === 0 ? 0 : value}
 }

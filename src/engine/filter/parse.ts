@@ -4,10 +4,12 @@
  * As in Vearch, operators are checked first, then the values of range conditions, then the fields of term conditions.
  * Vearch also merges conditions into intervals, which is not done here because it does not change their meaning.
  */
+
 import {type Condition, type Filter, isGroup} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
 import {fieldTypeNames} from '../../entity/field-rules.js'
 import {jsonType, stringifyJson} from '../../entity/json.js'
+import {isOneOf} from '../../entity/maps.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {type FieldsAndIndexes, indexedScalars} from '../space-indexes.js'
 import {isNullTest, type NullCondition, type RangeOperator, type TermCondition} from './bound.js'
@@ -23,15 +25,7 @@ export interface ClientFilter {
 
 type Range = Omit<ClientCondition, 'operator'> & {readonly operator: RangeOperator}
 
-const rangeOperators: ReadonlyMap<string, RangeOperator> = new Map([
-  ['<', '<'],
-  ['<=', '<='],
-  ['>', '>'],
-  ['>=', '>='],
-  ['=', '='],
-  ['!=', '!='],
-  ['<>', '!='],
-])
+const rangeOperators: readonly RangeOperator[] = ['<', '<=', '>', '>=', '=', '!=']
 
 /**
  * Returns null for a filter without conditions. Throws FILTER_OPERATOR_TYPE_ERR, FILTER_CONDITION_OPERATOR_TYPE_ERR or
@@ -78,8 +72,8 @@ function nullCondition({field, operator}: ClientCondition, space: FieldsAndIndex
 }
 
 function checkOperator({field, operator, value}: ClientCondition): Range | TermCondition {
-  const range = rangeOperators.get(operator)
-  if (range !== undefined) return {field, operator: range, value}
+  const range = operator === '<>' ? '!=' : operator
+  if (isOneOf(rangeOperators, range)) return {field, operator: range, value}
   if (operator !== 'IN' && operator !== 'NOT IN')
     throw new CodedError('FILTER_CONDITION_OPERATOR_TYPE_ERR', `unsupported operator: ${operator}`)
   if (!Array.isArray(value))
