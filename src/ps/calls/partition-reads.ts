@@ -5,6 +5,7 @@
  * Documents are read a few at a time, and a read ends as soon as they exceed its `bytesMax`: a scroll with a shorter page,
  * all others with `answerTooLarge`.
  */
+import {createHash} from 'node:crypto'
 import type {
   EngineStatus,
   FilterQuery,
@@ -30,7 +31,7 @@ import {AnswerSize, answerTooLarge} from '../../rpc/answer-size.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import {onlyIds, type RangeDigest, type WireSearch} from '../../rpc/ps-messages.js'
 import type {PartitionStateMachine} from '../state/partition-state-machine.js'
-import {DocumentDigest} from './document-digest.js'
+import {digestedBytes} from './document-digest.js'
 import {DocumentSizes} from './document-sizes.js'
 import {coded, codedAs, hitsMax, inRange, limitTooHigh} from './read-errors.js'
 import {searchVectors} from './vector-search.js'
@@ -288,13 +289,16 @@ export class PartitionReads {
     return state.whilePaused(async ({appliedIndex: applied, nextDocid}) => {
       const projection = {fields: 'all', vectors: state.shape.vectors} as const
       const to = Math.min(from + count, nextDocid)
-      const digest = new DocumentDigest()
+      const hash = createHash('sha256')
+      let documents = 0
       for (let at = from; at < to; at += fetchChunkWithVectors) {
         if (at > from) await nextTurn(clock)
         const end = Math.min(at + fetchChunkWithVectors, to)
-        digest.add(await coded('QUERY_ENGINE_ERR', () => this.#engine.scan(at, end, end - at, projection)))
+        const some = await coded('QUERY_ENGINE_ERR', () => this.#engine.scan(at, end, end - at, projection))
+        if (some.length > 0) hash.update(digestedBytes(some))
+        documents += some.length
       }
-      return {applied, nextDocid, documents: digest.documents, digest: digest.hex()}
+      return {applied, nextDocid, documents, digest: hash.digest('hex')}
     })
   }
 }
