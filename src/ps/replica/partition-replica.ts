@@ -456,8 +456,9 @@ export class PartitionReplica {
    * keep up.
    */
   record(): PartitionRecord | null {
+    if (this.stopped || !this.isLeader) return null
     const listed = this.space.partitions.find(({id}) => id === this.id)
-    if (listed === undefined || !this.isLeader) return null
+    if (listed === undefined) return null
     return leaderRecord(listed, this.#opened().replica.report(), this.host.config, this.settings.exhausted)
   }
 

@@ -1,11 +1,3 @@
-/**
- * Keeps the server's record in the metadata for as long as the server lives. Other nodes place partitions on a
- * registered server and send requests to it, so the record appears only once the rpc port is open.
- *
- * The start has already checked that the node id is free before it opened anything (`own-record.ts`). It is checked
- * here again, because two servers with the same id may start at the same time; only one of them gets the record.
- */
-import type {PartitionId} from '../../entity/ids.js'
 import type {Server, StartedServer} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import {Turns} from '../../env/tasks/turns.js'
@@ -41,7 +33,7 @@ export class ServerHeartbeat {
   ) {
     this.#keeper = new LeaseKeeper(repository.store, env, {
       key: repository.keys.server(server.name),
-      value: this.#record(partitions.ids()),
+      value: this.#record(),
       ttlSeconds: options.ttlSeconds,
       mayTake: (held) => isSameServer(held, server),
     })
@@ -90,14 +82,13 @@ export class ServerHeartbeat {
   }
 
   async #update(): Promise<void> {
-    const record = this.#record(this.partitions.ids())
-    await this.#keeper.update(record).catch((thrown) => {
+    await this.#keeper.update(this.#record()).catch((thrown) => {
       this.env.log.warn('ps.heartbeat.update.failed', {error: String(thrown)})
     })
   }
 
-  #record(p_ids: readonly PartitionId[]): string {
-    return encodeRecord({...this.server, p_ids, ...this.#deleted} satisfies Server)
+  #record(): string {
+    return encodeRecord({...this.server, p_ids: this.partitions.ids(), ...this.#deleted} satisfies Server)
   }
 
   get #deleted(): Pick<Server, 'deleted_file'> {

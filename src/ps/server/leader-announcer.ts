@@ -103,7 +103,7 @@ export class LeaderAnnouncer {
   async #register(partition: PartitionReplica): Promise<boolean> {
     const fields = {partitionId: partition.id}
     try {
-      const record = ownRecord(partition)
+      const record = partition.record()
       if (record === null) {
         this.#announced.delete(partition.id)
         return true
@@ -132,37 +132,30 @@ export class LeaderAnnouncer {
     }
   }
 
-  /** A separate function, as are the next ones: the locals of a suspended async function would retain deleted partitions. */
+  /** A separate function, as is the next one: the locals of a suspended async function would retain deleted partitions. */
   #announceChanges(): void {
     for (const partition of this.partitions.opened()) {
-      const record = ownRecord(partition)
+      const record = partition.record()
       if (record !== null && this.#announced.get(partition.id) !== stringifyJson(record)) this.#announce(partition)
     }
   }
 
+  /** Ends early if the metadata cannot be reached. */
   async #compareAll(): Promise<void> {
-    const opened = this.partitions.opened().filter((partition) => ownRecord(partition) !== null)
-    for (let from = 0; from < opened.length && !this.#stop.signal.aborted; from += comparedMax) {
-      if (!(await this.#compare(opened.slice(from, from + comparedMax)))) return
-    }
-  }
-
-  /** Returns false if the metadata cannot be reached. */
-  async #compare(partitions: readonly PartitionReplica[]): Promise<boolean> {
     const {signal} = this.#stop
+    const led = this.partitions.opened().filter((partition) => partition.record() !== null)
     try {
-      const stored = await this.repository.partitionsOf(
-        partitions.map(({id}) => id),
-        {signal},
-      )
-      for (const [at, partition] of partitions.entries()) {
-        const ours = ownRecord(partition)
-        if (ours !== null && mustAnnounce(ours, stored[at]?.value ?? null)) this.#announce(partition)
+      for (let from = 0; from < led.length && !signal.aborted; from += comparedMax) {
+        const some = led.slice(from, from + comparedMax)
+        const ids = some.map(({id}) => id)
+        const stored = await this.repository.partitionsOf(ids, {signal})
+        for (const [at, partition] of some.entries()) {
+          const ours = partition.record()
+          if (ours !== null && mustAnnounce(ours, stored[at]?.value ?? null)) this.#announce(partition)
+        }
       }
-      return true
     } catch (thrown) {
       if (!signal.aborted) this.env.log.warn('ps.leader.uncompared', {error: toCodedError(thrown).message})
-      return false
     }
   }
 }
@@ -176,9 +169,4 @@ export function mustAnnounce(ours: PartitionRecord, stored: PartitionRecord | nu
   const announcedPart = ({leader_name, replicas = [], status = {}, resourceExhausted}: PartitionRecord) =>
     stringifyJson([leader_name, [...replicas].sort((a, b) => a - b), ours.status && status, resourceExhausted])
   return storedTerm < ourTerm || announcedPart(stored) !== announcedPart(ours)
-}
-
-/** Returns null unless this node leads the partition. */
-function ownRecord(partition: PartitionReplica): PartitionRecord | null {
-  return partition.stopped ? null : partition.record()
 }
