@@ -14,6 +14,7 @@
  *   behind it works. The rpc port therefore opens before the heartbeat starts.
  * - A failed start closes everything that it opened and leaves the disk ready for the next start.
  */
+
 import type {Config} from '../config/config.js'
 import type {OldEngine} from '../conversion/old-engine.js'
 import type {OpenReplicaEngine} from '../engine/engine.js'
@@ -23,6 +24,7 @@ import type {BuildVersion, Registration, Server} from '../entity/server.js'
 import type {Env} from '../env/env.js'
 import type {Tls} from '../env/net/tls.js'
 import type {OwnProcess} from '../env/process/own-process.js'
+import {orAborted} from '../env/tasks/or-aborted.js'
 import {Pool} from '../env/tasks/pool.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
@@ -119,7 +121,6 @@ export class PartitionServer {
   readonly #directories: DataDirectories
   readonly #masters: MasterClient
   #nodeId: NodeId | null = null
-  #port = 0
   #log: WriteAheadLog | null = null
   #raft: RaftHost | null = null
   #raftPorts: Readonly<Record<RaftChannel, number>> = {heartbeat: 0, replicate: 0}
@@ -149,7 +150,7 @@ export class PartitionServer {
 
   /** The rpc port once it is open; 0 before. */
   get port(): number {
-    return this.#port
+    return this.#calls?.port ?? 0
   }
 
   /** The calls that this server answers, for callers in the same process; null until the rpc port is open. */
@@ -204,12 +205,10 @@ export class PartitionServer {
 
   async #stop(): Promise<void> {
     const {clock, log} = this.parts.env
-    const isLate = await withTimeout({clock}, stopMs, async (late) => {
-      await Promise.race([this.#closeAll(), new Promise((resolve) => late.addEventListener('abort', resolve))])
-      return late.aborted
-    })
-    if (isLate) log.error('ps.stop.late', {stopMs})
-    else log.info('ps.stopped', {nodeId: this.#nodeId})
+    await withTimeout({clock}, stopMs, (late) => orAborted(this.#closeAll(), late)).then(
+      () => log.info('ps.stopped', {nodeId: this.#nodeId}),
+      () => log.error('ps.stop.late', {stopMs}),
+    )
   }
 
   /** Reverses the start, except that the node id stays registered until the data is closed. */
@@ -398,9 +397,9 @@ export class PartitionServer {
       secondAuthKey: config.global.second_signkey,
       tls: tls?.listen,
     })
-    this.#port = await this.#rpc.start()
-    this.#calls = {node: nodeId, host: ip, port: this.#port, handlers: this.#services.handlers}
-    return {value: undefined, detail: `listening on ${listenHost}:${this.#port}`}
+    const port = await this.#rpc.start()
+    this.#calls = {node: nodeId, host: ip, port, handlers: this.#services.handlers}
+    return {value: undefined, detail: `listening on ${listenHost}:${port}`}
   }
 
   async #announce(nodeId: NodeId, {ip}: Registration, partitions: Partitions) {
@@ -409,7 +408,7 @@ export class PartitionServer {
     const server = {
       name: nodeId,
       resource_name: config.global.resource_name,
-      rpc_port: this.#port,
+      rpc_port: this.port,
       raft_heartbeat_port: this.#raftPorts.heartbeat,
       raft_replicate_port: this.#raftPorts.replicate,
       ip,

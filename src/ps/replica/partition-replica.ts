@@ -6,6 +6,8 @@ import {sentence} from '../../entity/sentence.js'
 import type {Space, SpaceConfig} from '../../entity/space.js'
 import type {Log} from '../../env/log.js'
 import type {Address} from '../../env/net/network.js'
+import {orAborted} from '../../env/tasks/or-aborted.js'
+import {withTimeout} from '../../env/tasks/with-timeout.js'
 import {assert} from '../../errors/assert.js'
 import {CodedError, dataCorrupt, refused} from '../../errors/coded-error.js'
 import {type MemberChange, type Membership, membershipsEqual} from '../../raft/membership.js'
@@ -165,13 +167,9 @@ export class PartitionReplica {
     await open.replica.stop()
     open.reads.close()
     this.#closed = isIdle.then(() => this.#close(open, isDiscarded))
-    const deadline = new AbortController()
-    const timedOut = this.host.env.clock.sleep(closeWaitMs, deadline.signal).then(() => {
-      this.#events.warn('partition.stop.abandoned', {waitedMs: closeWaitMs})
-    })
-    await Promise.race([this.#closed, timedOut])
-    deadline.abort()
-    await timedOut.catch(() => {})
+    await withTimeout(this.host.env, closeWaitMs, (late) => orAborted(this.#closed, late)).catch(() =>
+      this.#events.warn('partition.stop.abandoned', {waitedMs: closeWaitMs}),
+    )
   }
 
   async #close(open: OpenPartition, isDiscarded: boolean): Promise<void> {
