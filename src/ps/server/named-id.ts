@@ -43,8 +43,7 @@ async function take(repository: MetaRepository, id: NodeId, signal: AbortSignal,
       hint: 'to repair it: vearchctl repair VC114',
     })
   }
-  const holder = await holderOf(repository, id, signal)
-  if (holder !== null) throw refused(id, holder.reason, holder.hint)
+  await assertUnused(repository, id, signal)
   const last = Math.max(allocated, held, (await highestStoredIds(store, keys, {signal})).node)
   if (id <= last) {
     const reason = `ids up to ${last} have already been used, and the earlier server with this id may return`
@@ -64,17 +63,13 @@ async function take(repository: MetaRepository, id: NodeId, signal: AbortSignal,
   return succeeded
 }
 
-interface Holder {
-  readonly reason: string
-  readonly hint: Text
-}
-
-async function holderOf(repository: MetaRepository, id: NodeId, signal: AbortSignal): Promise<Holder | null> {
+/** Errors: GUARD_FAILED if the metadata has a server or a replica with this id. */
+async function assertUnused(repository: MetaRepository, id: NodeId, signal: AbortSignal): Promise<void> {
   const {keys, store} = repository
   const server = await repository.server(id, {signal})
   if (server !== null) {
     const {ip, rpc_port} = server.value
-    return {reason: `a server with this id is up at ${ip}:${rpc_port}`, hint: sentence`for a new id, omit --node-id`}
+    throw refused(id, `a server with this id is up at ${ip}:${rpc_port}`, sentence`for a new id, omit --node-id`)
   }
   const named = await partitionsThatName(repository, id, signal)
   const hasFailed = (await store.get(keys.failServer(id), {signal})) !== null
@@ -82,9 +77,9 @@ async function holderOf(repository: MetaRepository, id: NodeId, signal: AbortSig
     ...(hasFailed ? ['the server with this id has failed and has not been recovered'] : []),
     ...(named.length > 0 ? [`partitions ${named.join(', ')} still have replicas on it`] : []),
   ]
-  if (reasons.length === 0) return null
+  if (reasons.length === 0) return
   const hint = `start this server without --node-id, then run: vearchctl node replace ${id} --to NEW`
-  return {reason: reasons.join('; '), hint}
+  throw refused(id, reasons.join('; '), hint)
 }
 
 /** Returns the partitions that list the node, in their own record or in that of their space. */

@@ -55,12 +55,7 @@ export function isSameServer(held: Pick<KeyValue, 'value'>, {ip, rpc_port}: Addr
 }
 
 export function liveElsewhere({keys}: MetaRepository, id: NodeId, cause?: CodedError): CodedError {
-  return new CodedError(
-    'NODE_ID_LIVE_ELSEWHERE',
-    sentence`another server is already registered as node ${id}: ${keys.server(id)}`,
-    {
-      hint: sentence`Two servers use the same data directory, or copies of it. Stop one of them.`,
-      ...(cause === undefined ? {} : {cause}),
-    },
-  )
+  const detail = sentence`another server is already registered as node ${id}: ${keys.server(id)}`
+  const hint = sentence`Two servers use the same data directory, or copies of it. Stop one of them.`
+  return new CodedError('NODE_ID_LIVE_ELSEWHERE', detail, {hint, cause})
 }
