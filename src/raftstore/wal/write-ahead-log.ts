@@ -82,6 +82,8 @@ interface Change {
 }
 
 export class WriteAheadLog implements SharedLog {
+  /** The number of changes since the start, and of the syncs that they took. */
+  readonly statistics = {changes: 0, syncs: 0}
   readonly #handles = new Map<number, WalGroup>()
   #state = new LogState()
   #active: Segment | null = null
@@ -94,14 +96,7 @@ export class WriteAheadLog implements SharedLog {
   #isMarkerDue = false
   #refusalNotedAt = Number.NEGATIVE_INFINITY
   #failure: Error | null = null
-  #changes = 0
-  #syncs = 0
   #closing: Promise<void> | null = null
-
-  /** The number of changes since the start, and of the syncs that they took. */
-  get statistics(): {readonly changes: number; readonly syncs: number} {
-    return {changes: this.#changes, syncs: this.#syncs}
-  }
 
   constructor(
     private readonly env: LogEnv,
@@ -158,7 +153,7 @@ export class WriteAheadLog implements SharedLog {
     await this.#writeMarker()
     await this.#closeFiles()
     const {directory} = this.options
-    this.env.log.info('wal.closed', {directory, changes: this.#changes, syncs: this.#syncs})
+    this.env.log.info('wal.closed', {directory, ...this.statistics})
   }
 
   async #closeFiles(): Promise<void> {
@@ -198,8 +193,8 @@ export class WriteAheadLog implements SharedLog {
       try {
         const records = batch.flatMap((change) => change.records)
         await this.#commit(records)
-        this.#changes += batch.length
-        this.#syncs += 1
+        this.statistics.changes += batch.length
+        this.statistics.syncs += 1
         shared = records.length
         for (const change of batch) change.resolve()
         this.#scheduleMarker()
