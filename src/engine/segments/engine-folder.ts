@@ -48,11 +48,9 @@ export class EngineFolder {
     read: (file: BlockFile) => Promise<Reader>,
     freeReader: (reader: Reader) => void = () => {},
   ): Promise<HeldFile<Reader>> {
-    const file = await BlockFile.open(this.disk, this.path, summary).catch((thrown: unknown) => {
-      this.#discard(summary, null)
-      throw thrown
-    })
+    let file: BlockFile | null = null
     try {
+      file = await BlockFile.open(this.disk, this.path, summary)
       const reader = await read(file)
       return new HeldFile(file, reader, () => {
         freeReader(reader)

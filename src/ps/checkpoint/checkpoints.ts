@@ -123,7 +123,7 @@ export class Checkpoints {
       await this.#naming.run(async () => {
         const isRead = this.#readers.has(String(image.appliedIndex)) && (await disk.exists(checkpoint.directory))
         if (isRead && !isRepair) return disk.remove(unfinished)
-        await this.#vacate(checkpoint.directory)
+        await this.#vacate(checkpoint.directory, 'replaced')
         await failpoints.hit('checkpoint.replace.after')
         await disk.rename(unfinished, checkpoint.directory)
         await failpoints.hit('checkpoint.rename.after')
@@ -188,7 +188,7 @@ export class Checkpoints {
     await this.failpoints.hit('snapshot.adopt.synced')
     const {directory} = this.#at(appliedIndex)
     await this.#naming.run(async () => {
-      await this.#vacate(directory)
+      await this.#vacate(directory, 'replaced')
       await this.disk.rename(this.incoming(appliedIndex), directory)
       await this.disk.syncDirectory(this.directory)
     })
@@ -276,10 +276,7 @@ export class Checkpoints {
    */
   quarantine({directory}: Located): Promise<void> {
     return this.#naming.run(async () => {
-      if (!(await this.disk.exists(directory))) return
-      await this.disk.remove(`${directory}.broken`)
-      await this.disk.rename(directory, `${directory}.broken`)
-      await this.disk.syncDirectory(this.directory)
+      if (await this.#vacate(directory, 'broken')) await this.disk.syncDirectory(this.directory)
     })
   }
 
@@ -318,11 +315,12 @@ export class Checkpoints {
 
   /**
    * Renames an existing directory before it is removed: deleting it in place would leave a partial checkpoint under its
-   * name for a while.
+   * name for a while. Returns whether it existed.
    */
-  async #vacate(directory: string): Promise<void> {
-    if (!(await this.disk.exists(directory))) return
-    await this.disk.remove(`${directory}.replaced`)
-    await this.disk.rename(directory, `${directory}.replaced`)
+  async #vacate(directory: string, suffix: 'replaced' | 'broken'): Promise<boolean> {
+    if (!(await this.disk.exists(directory))) return false
+    await this.disk.remove(`${directory}.${suffix}`)
+    await this.disk.rename(directory, `${directory}.${suffix}`)
+    return true
   }
 }
