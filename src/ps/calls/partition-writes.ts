@@ -149,13 +149,9 @@ export class PartitionWrites {
       const {state, reads} = this.parts.opened()
       if (state.changedIndex <= index) return write(ids, propose)
       const own = both(filter, {field: '_id', operator: 'IN', value: ids})
-      const left = await reads.query({filter: own, offset: 0, limit: ids.length, projection: onlyIds})
-      return left.length === 0
-        ? []
-        : write(
-            left.map(({id}) => id),
-            propose,
-          )
+      const matching = await reads.query({filter: own, offset: 0, limit: ids.length, projection: onlyIds})
+      const left = matching.map(({id}) => id)
+      return left.length === 0 ? [] : write(left, propose)
     })
   }
 
@@ -191,13 +187,8 @@ export class PartitionWrites {
     const fieldsVersion = fieldsVersionOf(this.parts.opened().state.space)
     const result = await this.#propose({kind: 'take', source, since, until, documents, gone, fieldsVersion})
     if (result.kind !== 'refused') return
-    throw new CodedError(
-      'GUARD_FAILED',
-      `partition ${this.parts.id} does not take these documents of partition ${source}`,
-      {
-        retryable: true,
-      },
-    )
+    const detail = `partition ${this.parts.id} does not take these documents of partition ${source}`
+    throw new CodedError('GUARD_FAILED', detail, {retryable: true})
   }
 
   async changeIndexes(space: Space, add: readonly IndexSpec[], remove: readonly string[]): Promise<void> {

@@ -125,20 +125,11 @@ export class PartitionSnapshots implements Snapshots {
    */
   async offer(atLeast: number): Promise<Pick<SnapshotMeta, 'index' | 'term'>> {
     const {id, renew} = this.parts
-    const found = () => {
-      const newest = this.newest()
-      return newest !== null && newest.index >= atLeast ? newest : null
-    }
-    if (found() === null) await renew()
-    const newest = found()
-    if (newest !== null) return {index: newest.index, term: newest.term}
-    throw new CodedError(
-      'PARTITION_IS_INVALID',
-      `partition ${id} has no checkpoint that includes entry ${atLeast} yet`,
-      {
-        retryable: true,
-      },
-    )
+    if ((this.newest()?.index ?? -1) < atLeast) await renew()
+    const newest = this.newest()
+    if (newest !== null && newest.index >= atLeast) return {index: newest.index, term: newest.term}
+    const detail = `partition ${id} has no checkpoint that includes entry ${atLeast} yet`
+    throw new CodedError('PARTITION_IS_INVALID', detail, {retryable: true})
   }
 
   async install({index, term}: SnapshotMeta): Promise<void> {
