@@ -14,7 +14,7 @@ import {
   unionOf,
 } from '../../entity/role.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {putRecord} from '../../meta/repository.js'
+import {absent, putRecord} from '../../meta/repository.js'
 import {amend, asRead} from '../amend.js'
 import {type Call, type Dependencies, requireValidName} from '../dependencies.js'
 import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
@@ -46,14 +46,10 @@ export class Roles {
     const created = bounded({name: role.name, privileges: checked(role.privileges)}, role)
     await this.#requireNoStronger(created, 'create', requester, call)
     const key = repository.keys.role(role.name)
-    return amend(repository.store, call, async () => {
-      const stored = await repository.role(role.name, call)
-      if (stored !== null || builtInRoles.has(role.name)) throw new CodedError('ROLE_EXIST', `role:[${role.name}]`)
-      return {
-        transaction: {compare: asRead(key, stored), then: [putRecord(key, storedRole(created))]},
-        result: created,
-      }
-    })
+    const creation = {compare: [absent(key)], then: [putRecord(key, storedRole(created))]}
+    if (builtInRoles.has(role.name) || !(await repository.store.transact(creation, call)).succeeded)
+      throw new CodedError('ROLE_EXIST', `role:[${role.name}]`)
+    return created
   }
 
   async change({name, operator, privileges, ...bounds}: RoleChange, requester: Requester, call: Call): Promise<Role> {

@@ -6,8 +6,8 @@
 import {builtInRoles, type Role, rootRoleName, shownRole} from '../../entity/role.js'
 import type {User} from '../../entity/user.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
-import {type MetaRepository, putRecord, type Stored} from '../../meta/repository.js'
-import {type Amendment, amend, asRead, replacing} from '../amend.js'
+import {absent, type MetaRepository, putRecord, type Stored} from '../../meta/repository.js'
+import {type Amendment, amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, requireValidName} from '../dependencies.js'
 import {type KeyRequest, newApiKey} from './api-keys.js'
 import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
@@ -39,7 +39,7 @@ export class Users {
     if ((await repository.user(rootUserName)) !== null) return
     const key = repository.keys.user(rootUserName)
     const root: User = {name: rootUserName, password: await this.hasher.hash(signkey), role_name: rootRoleName}
-    const {succeeded} = await repository.store.transact({compare: asRead(key, null), then: [putRecord(key, root)]})
+    const {succeeded} = await repository.store.transact({compare: [absent(key)], then: [putRecord(key, root)]})
     if (succeeded) log.info('master.root.created')
   }
 
@@ -76,13 +76,10 @@ export class Users {
     await this.#requireGrantable(roleName, requester, call)
     const made = wanted === undefined ? null : newApiKey(this.dependencies, name, wanted)
     const user: User = {name, ...(made?.stored ?? {password: await this.hasher.hash(password)}), role_name: roleName}
-    const result = made === null ? {name} : {name, key: made.key}
     const key = repository.keys.user(name)
-    return amend(repository.store, call, async () => {
-      const stored = await repository.user(name, call)
-      if (stored !== null) throw new CodedError('USER_EXIST', `user:[${name}]`)
-      return {transaction: {compare: asRead(key, stored), then: [putRecord(key, user)]}, result}
-    })
+    const {succeeded} = await repository.store.transact({compare: [absent(key)], then: [putRecord(key, user)]}, call)
+    if (!succeeded) throw new CodedError('USER_EXIST', `user:[${name}]`)
+    return made === null ? {name} : {name, key: made.key}
   }
 
   /** Changes either the role or the password. The result has no password. */
@@ -100,7 +97,9 @@ export class Users {
       if (stored === null) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
       if (!roleName) return this.#withPassword(stored, change, requester)
       await this.#requireNoStronger(stored.value, 'change', requester, call)
-      return this.#withRole(stored, roleName)
+      if (isRoot(stored.value.name) && !isRoot(roleName))
+        throw paramError(`the role of ${rootUserName} can't be changed`)
+      return replacingUser(stored, {role_name: roleName})
     })
   }
 
@@ -128,11 +127,6 @@ export class Users {
       check: (user) => this.#requireNoStronger(user, 'delete', requester, call),
     })
     if (!isDeleted) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
-  }
-
-  #withRole(stored: Stored<User>, roleName: string): Amendment<Omit<User, 'password'>> {
-    if (isRoot(stored.value.name) && !isRoot(roleName)) throw paramError(`the role of ${rootUserName} can't be changed`)
-    return replacingUser(stored, {role_name: roleName})
   }
 
   /** Root may set the password of any other user. Everyone else, and root for itself, has to give the old password. */
