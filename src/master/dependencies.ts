@@ -60,6 +60,13 @@ export async function findSpace(
   return space
 }
 
+/** Reads a space again by its id, because another one may have the name by now. Throws SPACE_NOT_EXIST. */
+export async function rereadSpace({repository}: Dependencies, space: Space, call: Call): Promise<Stored<Space>> {
+  const stored = await repository.space(space.db_id, space.id, call)
+  if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${space.name}] was deleted meanwhile`)
+  return stored
+}
+
 /** Throws PARAM_ERROR if a new object of this kind cannot have the name. */
 export function requireValidName(kind: Parameters<typeof nameFault>[0], name: string): void {
   const fault = nameFault(kind, name)

@@ -242,6 +242,6 @@ describe('the space changes during its backup', () => {
 
   test('it is deleted: the backup fails at once', async () => {
     const end = await backUpDuring(() => cluster.ask('DELETE', '/dbs/db/spaces/items'))
-    expect(JSON.stringify(end)).toContain('was deleted during its backup')
+    expect(JSON.stringify(end)).toContain('was deleted meanwhile')
   })
 })

@@ -17,8 +17,8 @@ import {encodeJson, stringifyJson, withoutUndefined} from '../../entity/json.js'
 import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
-import {CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, findDb, findSpace, requireCreated} from '../dependencies.js'
+import {type CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
+import {type Call, type Dependencies, findDb, findSpace, requireCreated, rereadSpace} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
@@ -161,11 +161,11 @@ export class Backups {
     const {storage, isFull, bytesPerSecond} = request
     const asked = {storage, source, mark: schemaKey(name), isFull, ...withoutUndefined({bytesPerSecond})}
     const blocks = blocksIn(openObjectStore(storage, {...this.env, signal: call.signal}), name)
+    const current = async () => (await rereadSpace(this.dependencies, begun, call)).value
     let uneven: string[] = []
     for (let round = 1; round <= roundsMax; round++) {
-      const space = await this.#current(begun, call)
-      const hasOtherPartitions = async () =>
-        partitionLayout(await this.#current(begun, call)) !== partitionLayout(space)
+      const space = await current()
+      const hasOtherPartitions = async () => partitionLayout(await current()) !== partitionLayout(space)
       const owned = {...asked, owner: identityOf(space)}
       task.plan(space.partitions.length)
       const bytes = new BackedUpBytes(this.dependencies, space.partitions, task)
@@ -211,13 +211,6 @@ export class Backups {
         ? `only some partitions have the index [${uneven}]; if adding or dropping it was interrupted, repeat that first`
         : 'the indexes or the partitions of the space kept changing during the backup'
     throw paramError(reason, {retryable: true})
-  }
-
-  /** Reads by id, because another space may have the name by now. */
-  async #current({db_id, id, name}: Space, call: Call): Promise<Space> {
-    const stored = await this.dependencies.repository.space(db_id, id, call)
-    if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}] was deleted during its backup`)
-    return stored.value
   }
 }
 

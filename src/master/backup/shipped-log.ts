@@ -17,7 +17,7 @@ import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, type Space} from '../../entity/space.js'
 import {Turns} from '../../env/tasks/turns.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Call, Dependencies} from '../dependencies.js'
+import {type Call, type Dependencies, rereadSpace} from '../dependencies.js'
 import {callLeader, firstFailure, onAll, onEach} from '../servers/partition-servers.js'
 
 const shipmentTimeoutMs = 120_000
@@ -45,7 +45,7 @@ export class ShippedLog {
         if (run.ended === undefined) return run
       }
       const id = Math.max(this.dependencies.clock.wallMs(), (last?.id ?? 0) + 1)
-      const run = await this.#begin(Math.floor(id), await this.#current(space, call), call)
+      const run = await this.#begin(Math.floor(id), (await rereadSpace(this.dependencies, space, call)).value, call)
       await this.#replace(runs, [...runs, run])
       return run
     })
@@ -105,7 +105,7 @@ export class ShippedLog {
       if (ended !== undefined) run = {...run, ended}
     })
     // Read afterwards, this proves that no other partition had documents of the space at the times that were answered.
-    const now = await this.#current(space, call)
+    const {value: now} = await rereadSpace(this.dependencies, space, call)
     if (partitionLayout(now) === run.layout && now.discards === run.discards)
       return {run, failure: firstFailure(outcomes)}
     const ended = 'the space was replaced, or its partitions changed or were restored'
@@ -119,12 +119,6 @@ export class ShippedLog {
     const request = {partitionId: partition.id, owner: identityOf(space), fieldsVersion, ...place, ...(from && {from})}
     const own = {...call, remainingMs: () => Math.min(call.remainingMs(), shipmentTimeoutMs)}
     return callLeader(this.dependencies, partition, 'shipLog', request, own)
-  }
-
-  async #current({db_id, id, name}: Space, call: Call): Promise<Space> {
-    const stored = await this.dependencies.repository.space(db_id, id, call)
-    if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `db:[${this.source.db}] space:[${name}]`)
-    return stored.value
   }
 }
 

@@ -5,7 +5,7 @@ import type {Partition} from '../../entity/partition.js'
 import type {Space} from '../../entity/space.js'
 import {CodedError, paramError, refused} from '../../errors/coded-error.js'
 import {amend, replacing} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace} from '../dependencies.js'
+import {type Call, type Dependencies, findDb, findSpace, rereadSpace} from '../dependencies.js'
 import {requireSettled} from '../repartition/partition-changes.js'
 import {type AntiAffinity, eligibilityIn, labelsOf, placeOne, replicasPerServer} from '../spaces/placement.js'
 import type {ReplicaChanges} from './replica-changes.js'
@@ -75,11 +75,9 @@ export class ReplicaNumbers {
    * Writes the new number of replicas. The last change that ended has already done so, unless there was no change to
    * make.
    */
-  async #recordNumber({id, db_id, name}: Space, goal: number, call: Call): Promise<void> {
-    const {repository} = this.dependencies
-    await amend(repository.store, call, async () => {
-      const stored = await repository.space(db_id, id, call)
-      if (stored === null) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}]`)
+  async #recordNumber(space: Space, goal: number, call: Call): Promise<void> {
+    await amend(this.dependencies.repository.store, call, async () => {
+      const stored = await rereadSpace(this.dependencies, space, call)
       if (stored.value.replica_num === goal) return {transaction: null, result: null}
       const ids = withOtherReplicaCount(stored.value, goal)
       if (ids.length > 0) throw refused(`partitions [${ids}] do not have ${goal} replicas yet; send the request again`)
