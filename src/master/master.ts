@@ -102,6 +102,8 @@ const ownRootPassword = 'the password of root is not the signkey: root keeps it 
 const stopGraceMs = 5_000
 
 export class Master {
+  /** What an operator should know about this start; null if there is nothing. */
+  notice: string | null = null
   readonly dependencies: Dependencies
   readonly hasher: PasswordHasher
   readonly accounts: StoreAccounts
@@ -140,7 +142,6 @@ export class Master {
   readonly #stopping = new AbortController()
   #entering: Promise<void> | null = null
   #refusal: CodedError | null = null
-  #hasOwnRootPassword = false
 
   constructor(readonly options: MasterOptions) {
     const {store, keys, ps, clock, random, log, config, self} = options
@@ -257,11 +258,6 @@ export class Master {
     return this.#refusal
   }
 
-  /** What an operator should know about this start; null if there is nothing. */
-  get notice(): string | null {
-    return this.#hasOwnRootPassword ? ownRootPassword : null
-  }
-
   async #enterUnlessFull(): Promise<void> {
     try {
       await this.#enter()
@@ -292,8 +288,8 @@ export class Master {
     const {signkey, skip_auth: isOpen} = config.global
     await this.users.bootstrap(signkey)
     const isOther = !isOpen && !(await this.users.isRootPassword(signkey))
-    this.#hasOwnRootPassword = isOther && !(await this.users.replaceEmptyRootPassword(signkey))
-    if (this.#hasOwnRootPassword) log.warn('master.root.password', {hint: ownRootPassword})
+    this.notice = isOther && !(await this.users.replaceEmptyRootPassword(signkey)) ? ownRootPassword : null
+    if (this.notice !== null) log.warn('master.root.password', {hint: this.notice})
     await this.members.announce()
   }
 

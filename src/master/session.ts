@@ -83,14 +83,9 @@ export class MasterSession {
     return {key, lease, release: () => void this.#held.delete(key)}
   }
 
-  /** Whether this process is still working on the claim. */
-  holds(key: string): boolean {
-    return this.#held.has(key)
-  }
-
-  /** Whether the claim is from this process, even if the process no longer works on it. */
-  isOwn(key: string): boolean {
-    return this.#lease !== null && key.startsWith(`${this.repository.keys.lock('space')}/${this.#lease}-`)
+  /** Whether the claim is from this process, which no longer works on it. */
+  hasAbandoned(key: string): boolean {
+    return key.startsWith(`${this.repository.keys.lock('space')}/${this.#lease}-`) && !this.#held.has(key)
   }
 
   async #keepAlive(): Promise<void> {

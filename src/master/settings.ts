@@ -80,9 +80,8 @@ export class Settings {
     call: Call,
   ): Promise<Applied<SpaceConfig>> {
     const {repository} = this.dependencies
-    const db = await findDb(this.dependencies, dbName, call)
     const {space, merged} = await amend(repository.store, call, async () => {
-      const found = await findSpace(this.dependencies, db, spaceName, call)
+      const found = await findSpace(this.dependencies, dbName, spaceName, call)
       const {id, db_id} = found.value
       const [key, stored] = [repository.keys.spaceConfig(db_id, id), await repository.spaceConfig(db_id, id, call)]
       const merged: SpaceConfig = {...stored?.value, ...config, id, db_id}

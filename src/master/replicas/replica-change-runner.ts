@@ -10,7 +10,7 @@ import {isUnderWay, type ReplicaChange, retirementReason} from '../../entity/rep
 import {identityOf, type Space} from '../../entity/space.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
-import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
+import {putRecord, unchanged} from '../../meta/repository.js'
 import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, liveServer, wallSeconds} from '../dependencies.js'
 import {callLeader, callServer} from '../servers/partition-servers.js'
@@ -80,10 +80,10 @@ export class ReplicaChangeRunner {
       this.#planning = null
     })
     const {items} = await dependencies.repository.replicaChanges(call)
-    const underWay = items.filter(({value}) => isUnderWay(value))
+    const underWay = items.map(({value}) => value).filter(isUnderWay)
     const from = underWay.length > advancingMax ? this.#turn++ % underWay.length : 0
     for (const change of [...underWay.slice(from), ...underWay.slice(0, from)]) {
-      const {partition_id: partition} = change.value
+      const {partition_id: partition} = change
       if (this.#advancing.size >= advancingMax) break
       if (this.#advancing.has(partition)) continue
       const step = this.#advance(change, call).finally(() => this.#advancing.delete(partition))
@@ -99,7 +99,7 @@ export class ReplicaChangeRunner {
     })
   }
 
-  async #advance({value: change}: Stored<ReplicaChange>, call: Call): Promise<void> {
+  async #advance(change: ReplicaChange, call: Call): Promise<void> {
     const {dependencies} = this.parts
     const {partition_id: partition} = change
     try {

@@ -128,7 +128,7 @@ export class Reconciler {
     return kvs.map(({key, value}) => ({
       key,
       space: spaceId(Number(new TextDecoder().decode(value).split('/')[1])),
-      alive: this.sessions.every((session) => !session.isOwn(key) || session.holds(key)),
+      alive: !this.sessions.some((session) => session.hasAbandoned(key)),
     }))
   }
 

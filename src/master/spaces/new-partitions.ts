@@ -23,12 +23,13 @@ type Wanted = Pick<Space, 'resource_name' | 'replica_num'>
 export async function liveCandidates(
   dependencies: Dependencies,
   db: Db,
-  wanted: Wanted,
+  {resource_name, replica_num: needed}: Wanted,
   call: Call,
 ): Promise<LiveCandidates> {
   const {answered, highest: held} = await askServers(dependencies, call)
-  const servers = eligibleServers(answered, eligibilityIn(dependencies.view, db, wanted.resource_name))
-  if (servers.length < wanted.replica_num) throw notEnough(wanted, servers.length)
+  const servers = eligibleServers(answered, eligibilityIn(dependencies.view, db, resource_name))
+  if (servers.length < needed)
+    throw notEnough(`not enough partition servers, need ${needed} replicas but only have ${servers.length}`)
   return {servers, held}
 }
 
@@ -49,7 +50,7 @@ export function newPartitions({view}: Dependencies, db: Db, servers: readonly Se
     ...eligibilityIn(view, db, wanted.resource_name),
     ...shape,
   })
-  if (!placement.placed) throw notEnough(wanted, placement.available, placement.reason)
+  if (!placement.placed) throw notEnough(placement.reason)
   return names.map(
     (name, position): Partition => ({
       id: partitionId(firstId + position),
@@ -63,7 +64,6 @@ export function newPartitions({view}: Dependencies, db: Db, servers: readonly Se
   )
 }
 
-function notEnough({replica_num: needed}: Wanted, available: number, reason?: string): CodedError {
-  const text = reason ?? `not enough partition servers, need ${needed} replicas but only have ${available}`
+function notEnough(text: string): CodedError {
   return new CodedError('MASTER_PS_NOT_ENOUGH_SELECT', text, {retryable: true})
 }

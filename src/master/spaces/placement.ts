@@ -36,7 +36,7 @@ export type Eligibility = Pick<PlacementRequest, 'resourceName' | 'dbServers' | 
 
 export type Placement =
   | {readonly placed: true; readonly assignment: readonly (readonly NodeId[])[]}
-  | {readonly placed: false; readonly needed: number; readonly available: number; readonly reason: string}
+  | {readonly placed: false; readonly reason: string}
 
 export function eligibleServers(
   servers: readonly Server[],
@@ -116,8 +116,7 @@ export function placeOne(
 }
 
 function refusal({replicas}: PlacementRequest, available: number, what: string): Placement {
-  const reason = `${what}, need ${replicas} replicas but only have ${available}`
-  return {placed: false, needed: replicas, available, reason}
+  return {placed: false, reason: `${what}, need ${replicas} replicas but only have ${available}`}
 }
 
 /** Replicas by server, including those of spaces that are being created and those that running changes are adding. */
