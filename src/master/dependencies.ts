@@ -38,13 +38,21 @@ export function ownCall(clock: Pick<Clock, 'nowMs'>, signal: AbortSignal, timeou
   return {signal, remainingMs: () => Math.max(0, endsAtMs - clock.nowMs())}
 }
 
-/** Finds a db by name, or by id if the text is a number: a name cannot begin with a digit. Throws DB_NOT_EXIST. */
+/** A name cannot begin with a digit. */
+const idPattern = /^\d+$/
+
+/** Finds a db by name or id. Throws DB_NOT_EXIST. */
 export async function findDb({repository}: Dependencies, nameOrId: string, options: CallOptions): Promise<Stored<Db>> {
-  const db = /^\d+$/.test(nameOrId)
+  const db = idPattern.test(nameOrId)
     ? await repository.db(dbId(Number(nameOrId)), options)
     : await repository.dbByName(nameOrId, options)
   if (db === null) throw new CodedError('DB_NOT_EXIST', `db:[${nameOrId}]`)
   return db
+}
+
+/** For what is stored under the name of a db, and outlives it: only an id needs the db to exist. Throws DB_NOT_EXIST. */
+export async function dbNameOf(dependencies: Dependencies, nameOrId: string, options: CallOptions): Promise<string> {
+  return idPattern.test(nameOrId) ? (await findDb(dependencies, nameOrId, options)).value.name : nameOrId
 }
 
 /** A db that is given as text is looked up first (`findDb`). Throws SPACE_NOT_EXIST. */

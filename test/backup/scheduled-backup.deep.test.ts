@@ -279,6 +279,20 @@ test('an interrupted command says that its backup goes on', async () => {
   expect((await cli('tasks', 'cancel', 'backup:db/golden')).code).toBe(0)
 })
 
+test('the routes of backups take the id of a db', async () => {
+  const {id} = await cluster.ask<{id: number}>('GET', '/dbs/db')
+  const [path, directory] = [`/backup/dbs/${id}/spaces/items`, join(home, 'by-id')]
+  await mkdir(directory)
+  await cluster.ask('POST', path, {command: 'backup', directory, version_id: 'v'})
+  const statusAt = (route: string) =>
+    cluster.ask<{status: string}>('GET', `${route}/progress`).then(({status}) => status)
+  await expect.poll(() => statusAt(`${path}/versions/v`), {timeout: 20_000}).toBe('completed')
+  expect(await statusAt(`/restore/dbs/${id}/spaces/plain`)).toBe('completed')
+  await cluster.ask('DELETE', `${path}/versions/v`, {directory})
+  await cluster.ask('PUT', `${path}/schedule`, {directory})
+  await cluster.ask('DELETE', `${path}/schedule`)
+})
+
 test('the backups and the log of a deleted space do not expire with those of a new one of its name', async () => {
   const place = join(home, 'again')
   await mkdir(place)

@@ -57,6 +57,17 @@ test('a full disk ends it, oldest first and no further than needed, and so does 
   expect(await harness.call('POST', '/dbs/d/spaces/c/undelete')).toMatchObject({status: 404, code: 221})
 })
 
+test('a db may be named by its id', async () => {
+  const {db_id, partitions} = await deleted('byid')
+  const path = `/dbs/${db_id}/spaces/byid`
+  const undeleted = harness.call('POST', `${path}/undelete`)
+  await Promise.race([undeleted, until('it is back', async () => (await harness.call('GET', path)).code === 0)])
+  for (const partition of partitions) await harness.servers[0]?.register({...partition, leader_name: 1, term: 2})
+  expect(await undeleted).toMatchObject({code: 0})
+  expect(await harness.call('DELETE', path)).toMatchObject({code: 0})
+  expect(await harness.call('DELETE', `${path}/deleted`)).toMatchObject({code: 0})
+})
+
 test.each([
   ['DELETE', '/dbs/d/spaces/b?purge=yes', 'should be true or false'],
   ['POST', '/dbs/d/spaces/b/undelete?id=x', 'should be the id of a space'],

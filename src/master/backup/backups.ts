@@ -18,7 +18,15 @@ import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {type CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, findDb, findSpace, requireCreated, rereadSpace} from '../dependencies.js'
+import {
+  type Call,
+  type Dependencies,
+  dbNameOf,
+  findDb,
+  findSpace,
+  requireCreated,
+  rereadSpace,
+} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
@@ -114,19 +122,18 @@ export class Backups {
   }
 
   /** Removes a version, also that of a space that does not exist any more. Returns the number of removed objects, 0 if there is none. */
-  async remove(name: Omit<BackupName, 'cluster'>, storage: BackupStorage, call: Call): Promise<number> {
+  async remove(named: Omit<BackupName, 'cluster'>, storage: BackupStorage, call: Call): Promise<number> {
+    const name = {cluster: this.cluster, ...named, db: await dbNameOf(this.dependencies, named.db, call)}
     if (!isVersion(name.version)) throw badVersion(name.version)
     const store = openObjectStore(storage, this.env)
     return this.tasks.withoutBackups(name, this.#fenceOf(name, storage), call, async (lock) => {
-      await this.tasks.assertNotRestored(recordKey({cluster: this.cluster, ...name}), call)
+      await this.tasks.assertNotRestored(recordKey(name), call)
       const forget = () => this.tasks.forget(name.db, name.space, name.version)
-      const removed = await removeBackup(store, {cluster: this.cluster, ...name}, lock).catch(
-        async (thrown: unknown) => {
-          // A partly deleted backup no longer counts as completed.
-          if (toCodedError(thrown).outcome === 'unknown') await forget().catch(() => {})
-          throw thrown
-        },
-      )
+      const removed = await removeBackup(store, name, lock).catch(async (thrown: unknown) => {
+        // A partly deleted backup no longer counts as completed.
+        if (toCodedError(thrown).outcome === 'unknown') await forget().catch(() => {})
+        throw thrown
+      })
       if (removed > 0) await forget()
       return removed
     })

@@ -7,7 +7,15 @@ import type {PartitionRange, Space} from '../../../entity/space.js'
 import {CodedError, paramError, refused} from '../../../errors/coded-error.js'
 import {absent, putRecord, type Stored, unchanged} from '../../../meta/repository.js'
 import {amend, type ConditionalWrite} from '../../amend.js'
-import {type Call, type Dependencies, findDb, findSpace, requireValidName, spaceOrNull} from '../../dependencies.js'
+import {
+  type Call,
+  type Dependencies,
+  dbNameOf,
+  findDb,
+  findSpace,
+  requireValidName,
+  spaceOrNull,
+} from '../../dependencies.js'
 import type {Aliases} from '../aliases.js'
 import {replicasOf} from '../space-removal.js'
 import type {Deletions} from './deletions.js'
@@ -81,9 +89,10 @@ export class Undeletion {
   async #find(named: DeletedName, call: Call): Promise<Stored<DeletionRecord>> {
     // A range belongs to the space that has the name now, whatever its name was.
     const owner = named.range === undefined ? null : await findSpace(this.dependencies, named.db, named.space, call)
+    const dbName = await dbNameOf(this.dependencies, named.db, call)
     const found = (await this.deletions.kept(call)).findLast(({value: {db_name, space, range}}) => {
       if (range?.name !== named.range || space.id !== (named.id ?? space.id)) return false
-      return owner === null ? db_name === named.db && space.name === named.space : space.id === owner.value.id
+      return owner === null ? db_name === dbName && space.name === named.space : space.id === owner.value.id
     })
     if (found === undefined) throw notKept(named)
     return found
