@@ -51,3 +51,8 @@ function encoded(name: string): string {
 export function nameIn(part: string): string {
   return part.replace(/%(?:2F|5C|25|2E)/g, decodeURIComponent)
 }
+
+/** Ends the versions of scheduled backups. No other backup expires. */
+export const scheduledSuffix = '-auto'
+/** A client may give its own backup that suffix too. */
+export const scheduledVersion = new RegExp(`^\\d{14}${scheduledSuffix}$`)

@@ -279,6 +279,19 @@ test('an interrupted command says that its backup goes on', async () => {
   expect((await cli('tasks', 'cancel', 'backup:db/golden')).code).toBe(0)
 })
 
+test('a backup that meets a scheduled one says so, and what to do', async () => {
+  const place = join(home, 'met')
+  await mkdir(place)
+  expect((await cli('backup', 'schedule', 'db/plain', '--to', place, '--no-log', '--rate=1')).code).toBe(0)
+  const isRunning = async () =>
+    (await cli('tasks', 'list')).body.data?.some(({id}) => id === 'backup:db/plain') ?? false
+  await until('the scheduled backup runs', isRunning)
+  const {error} = (await cli('backup', 'create', 'db/plain', '--to', place)).body
+  expect(error?.message).toMatch(/a scheduled backup of .* is running.* vearchctl tasks cancel backup:db\/plain/)
+  await cli('backup', 'schedule', 'db/plain', '--remove')
+  expect((await cli('tasks', 'cancel', 'backup:db/plain')).code).toBe(0)
+})
+
 test('the routes of backups take the id of a db', async () => {
   const {id} = await cluster.ask<{id: number}>('GET', '/dbs/db')
   const [path, directory] = [`/backup/dbs/${id}/spaces/items`, join(home, 'by-id')]

@@ -5,7 +5,7 @@
  * A record only reports on the work. It holds no credentials, so no other master can continue a task whose master has died. The
  * task then counts as failed, and the client sends the request again: what is stored already is not stored twice.
  */
-import type {BackedUpSpace} from '../../backup/backup-layout.js'
+import {type BackedUpSpace, scheduledVersion} from '../../backup/backup-layout.js'
 import type {RemovalLock} from '../../backup/backup-removal.js'
 import type {BackupTask, BackupTaskKind} from '../../entity/backup.js'
 import {isBeingCreated} from '../../entity/space.js'
@@ -74,13 +74,7 @@ export class BackupTasks {
     const excluding = kind === 'backup' ? [this.#removalKey(subject.db_name, subject.space_name)] : []
     await amend(repository.store, options, async () => {
       const known = await repository.record<BackupTask>(key, options)
-      if (known !== null && (await this.#isRunning(known.value, call))) {
-        const {version_id, completed_tasks, total_tasks} = known.value
-        throw paramError(
-          `a ${kind} of db:[${subject.db_name}] space:[${subject.space_name}] is running: version ${version_id}, ${completed_tasks} of ${total_tasks} tasks are done`,
-          {retryable: true},
-        )
-      }
+      if (known !== null && (await this.#isRunning(known.value, call))) throw stillRunning(kind, known.value)
       for (const lock of excluding) {
         if ((await repository.store.get(lock, options)) !== null)
           throw beingRemoved(subject.db_name, subject.space_name)
@@ -146,8 +140,7 @@ export class BackupTasks {
     try {
       const last = await amend(repository.store, options, async () => {
         const known = await repository.record<BackupTask>(taskKey, options)
-        if (known !== null && (await this.#isRunning(known.value, call)))
-          throw paramError(`a backup of db:[${db}] space:[${space}] is running`, {retryable: true})
+        if (known !== null && (await this.#isRunning(known.value, call))) throw stillRunning('backup', known.value)
         if ((await repository.store.get(key, options)) !== null) throw beingRemoved(db, space)
         const compare = [...asRead(taskKey, known), absent(key)]
         return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}
@@ -233,6 +226,14 @@ export class BackupTasks {
       ),
     )
   }
+}
+
+function stillRunning(kind: BackupTaskKind, task: BackupTask): CodedError {
+  const {db_name: db, space_name: space, version_id: version, completed_tasks: done, total_tasks: total} = task
+  const what = kind === 'backup' && scheduledVersion.test(version) ? 'scheduled backup' : kind
+  const state = `a ${what} of db:[${db}] space:[${space}] is running: version ${version}, ${done} of ${total} tasks are done`
+  const advice = `try again when vearchctl tasks list no longer shows it, or end it with vearchctl tasks cancel ${kind}:${db}/${space}`
+  return paramError(`${state}; ${advice}`, {retryable: true})
 }
 
 function beingRemoved(db: string, space: string): CodedError {

@@ -3,7 +3,7 @@
  * the log needs one; it is verified; and only then are expired backups removed.
  */
 import {backupFaults, backupNames, damageOnly, readBackup, readListedBackup} from '../../backup/backup-catalogue.js'
-import {type BackedUpSpace, versionsOf} from '../../backup/backup-layout.js'
+import {type BackedUpSpace, scheduledSuffix, scheduledVersion, versionsOf} from '../../backup/backup-layout.js'
 import {shippedUntil} from '../../backup/log/log-index.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
@@ -29,10 +29,6 @@ export interface SchedulerParts {
   readonly running: Pool
 }
 
-/** Ends the versions of scheduled backups. No other backup expires. */
-const suffix = '-auto'
-/** A client may give its own backup that suffix too. */
-const scheduledVersion = new RegExp(`^\\d{14}${suffix}$`)
 const pollMs = 500
 /** How often the newest backup is looked for. */
 const lookSeconds = 60
@@ -141,7 +137,7 @@ export class ScheduledSpace {
     this.#assertAllowed()
     const {backups, env} = this.parts
     const {storage, bytes_per_second: bytesPerSecond} = this.schedule
-    const [began, log_run, version] = [this.#now, this.#run, `${versionAt(env.clock.wallMs())}${suffix}`]
+    const [began, log_run, version] = [this.#now, this.#run, `${versionAt(env.clock.wallMs())}${scheduledSuffix}`]
     const name = {...this.#source, version}
     // A full backup also replaces blocks that the storage believes to be intact.
     const request = {storage, version, isFull: this.state.damage !== undefined}
