@@ -1,6 +1,6 @@
 import type {DbId, NodeId, PartitionId, SpaceId} from './ids.js'
 
-/** The error message of a change that an operator has cancelled. */
+/** The error message of a change, backup or restore that an operator has cancelled. */
 export const cancelledOnRequest = 'cancelled on request'
 
 /** The operation that caused a change. */

@@ -8,6 +8,7 @@
 import {type BackedUpSpace, scheduledVersion} from '../../backup/backup-layout.js'
 import type {RemovalLock} from '../../backup/backup-removal.js'
 import type {BackupTask, BackupTaskKind} from '../../entity/backup.js'
+import {cancelledOnRequest} from '../../entity/replica-change.js'
 import {isBeingCreated} from '../../entity/space.js'
 import {CodedError, paramError, refused, toCodedError} from '../../errors/coded-error.js'
 import {errorCodes} from '../../errors/codes.js'
@@ -328,7 +329,7 @@ export class RunningTask {
     try {
       await work(ownCall(clock, AbortSignal.any([call.signal, cancel.signal]), call.remainingMs()))
     } catch (thrown) {
-      throw cancel.signal.aborted ? refused('cancelled on request') : thrown
+      throw cancel.signal.aborted ? refused(cancelledOnRequest) : thrown
     } finally {
       stopLooking()
     }

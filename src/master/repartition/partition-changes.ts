@@ -9,6 +9,7 @@
 import type {PartitionId} from '../../entity/ids.js'
 import {partitionChangeUnderWay, withDiscard, withPartitions} from '../../entity/partition-change.js'
 import {inOrder, newRangesFault, partitionsTotalMax, rangeParts} from '../../entity/partition-rule.js'
+import {cancelledOnRequest} from '../../entity/replica-change.js'
 import type {PartitionChange, PartitionRange, PartitionRule, Space} from '../../entity/space.js'
 import {partitionNumMax} from '../../entity/space-request.js'
 import {CodedError, paramError, refused} from '../../errors/coded-error.js'
@@ -108,7 +109,7 @@ export class PartitionChanges {
       const change = partitionChangeUnderWay(stored.value)
       if (change === null || change.state === 'switching')
         throw refused(`no change of the partitions of space:[${name}] can be cancelled`)
-      const error = change.error ?? {code: errorCodes.CANCELED.code, msg: 'cancelled on request'}
+      const error = change.error ?? {code: errorCodes.CANCELED.code, msg: cancelledOnRequest}
       const cancelled: PartitionChange = {...change, state: 'undoing', error}
       const space = {...stored.value, partition_change: cancelled, version: stored.value.version + 1}
       return replacing(stored, space)
