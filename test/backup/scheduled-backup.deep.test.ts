@@ -425,6 +425,27 @@ test.each([
   expect(body.error?.message).toContain('its partitions changed')
 })
 
+test('an undelete ends the run of the log, and is given as the reason', async () => {
+  const place = join(home, 'back')
+  await mkdir(place)
+  const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
+  await cluster.ask('POST', '/dbs/db/spaces', {name: 'back', partition_num: 1, replica_num: 1, fields})
+  await cli('backup', 'schedule', 'db/back', '--to', place, '--log-every=1s')
+  const list = async () => (await cli('backup', 'list', 'db/back', '--from', place)).body.data ?? []
+  const shippedNow = async () => {
+    const second = await nextSecond()
+    const isShipped = async () => (await list()).some((row) => Date.parse(String(row.until)) >= second * 1_000)
+    await until('the log is shipped', isShipped, 60_000, 300)
+  }
+  await shippedNow()
+  await cluster.ask('DELETE', '/dbs/db/spaces/back')
+  await cluster.ask('POST', '/dbs/db/spaces/back/undelete')
+  await shippedNow()
+  const store = openObjectStore({kind: 'directory', path: place}, systemEnv(silentLog))
+  const runs = await readLogIndex(store, {cluster: 'test', db: 'db', space: 'back'})
+  expect(runs.map(({ended}) => ended)).toEqual(['the space was undeleted or recovered', undefined])
+})
+
 test('a restore does not claim the seconds whose writes a forced restore of a partition has lost', async ({
   onTestFinished,
 }) => {

@@ -353,6 +353,23 @@ describe('more partitions', () => {
     await until('the new ones are removed', () => held().join() === '1,2,3,4,5,6')
   })
 
+  test('keep the reason of their failure if they are cancelled while they are undone', async () => {
+    await withMonths()
+    let isHeld = true
+    for (const {behaviour} of harness.servers) {
+      behaviour.copyDocuments = () => Promise.reject(new CodedError('GUARD_FAILED', 'document [x] is misplaced'))
+      behaviour.followSpace = async ({partitionId, space}) => {
+        if (isHeld && space.partition_change?.state === 'undoing') throw new CodedError('TIMEOUT')
+        return {role: partitionRole(space, partitionId)}
+      }
+    }
+    const asked = change({partition_num: 3})
+    await untilState('undoing')
+    expect(await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')).toMatchObject({code: 0})
+    isHeld = false
+    expect((await asked).msg).toContain('document [x]')
+  })
+
   test('need servers that know how to follow', async () => {
     await withMonths()
     const [first] = harness.servers
