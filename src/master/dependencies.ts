@@ -68,6 +68,13 @@ export async function findSpace(
   return space
 }
 
+/** Like `findSpace`, and with the error of `requireCreated`. */
+export async function findCreatedSpace(...where: Parameters<typeof findSpace>): Promise<Stored<Space>> {
+  const stored = await findSpace(...where)
+  requireCreated(stored.value)
+  return stored
+}
+
 /** Reads a space again by its id, because another one may have the name by now. Throws SPACE_NOT_EXIST. */
 export async function rereadSpace({repository}: Dependencies, space: Space, call: Call): Promise<Stored<Space>> {
   const stored = await repository.space(space.db_id, space.id, call)

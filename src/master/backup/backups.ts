@@ -18,15 +18,7 @@ import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {type CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
-import {
-  type Call,
-  type Dependencies,
-  dbNameOf,
-  findDb,
-  findSpace,
-  requireCreated,
-  rereadSpace,
-} from '../dependencies.js'
+import {type Call, type Dependencies, dbNameOf, findCreatedSpace, findDb, rereadSpace} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
@@ -61,8 +53,7 @@ export class Backups {
   /** Resolves when the storage has accepted the first object; the backup goes on after that. */
   async begin(dbName: string, spaceName: string, request: BackupRequest, call: Call): Promise<BegunBackup> {
     const db = await findDb(this.dependencies, dbName, call)
-    const {value: space} = await findSpace(this.dependencies, db, spaceName, call)
-    requireCreated(space)
+    const {value: space} = await findCreatedSpace(this.dependencies, db, spaceName, call)
     const store = openObjectStore(request.storage, {...this.env, signal: call.signal})
     const source = {cluster: this.cluster, db: db.value.name, space: space.name}
     const name = {...source, version: await this.#newVersion(store, source, request.version)}

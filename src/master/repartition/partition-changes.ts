@@ -17,7 +17,7 @@ import {errorCodes, errorNameOf} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import {waitForView} from '../../meta/view-wait.js'
 import {type Amendment, amend, replacing} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace, requireCreated, wallSeconds} from '../dependencies.js'
+import {type Call, type Dependencies, findCreatedSpace, findDb, requireCreated, wallSeconds} from '../dependencies.js'
 import {nextIds} from '../sequences.js'
 import {type Ability, requireAbility, serversOf} from '../servers/server-abilities.js'
 import type {Deletions} from '../spaces/deleted/deletions.js'
@@ -105,7 +105,7 @@ export class PartitionChanges {
   /** Throws GUARD_FAILED if there is nothing to cancel, or the new partitions have begun to serve. */
   cancel(dbName: string, name: string, call: Call): Promise<Space> {
     return amend(this.dependencies.repository.store, call, async () => {
-      const stored = await this.#find(dbName, name, call)
+      const stored = await findCreatedSpace(this.dependencies, dbName, name, call)
       const change = partitionChangeUnderWay(stored.value)
       if (change === null || change.state === 'switching')
         throw refused(`no change of the partitions of space:[${name}] can be cancelled`)
@@ -118,7 +118,7 @@ export class PartitionChanges {
 
   /** Replaces all partitions by new ones, which divide the slots evenly. A retried request waits for the change that is already running. */
   async #setNumber(dbName: string, name: string, wanted: number, call: Call): Promise<Space> {
-    const {value: space} = await this.#find(dbName, name, call)
+    const {value: space} = await findCreatedSpace(this.dependencies, dbName, name, call)
     const running = partitionChangeUnderWay(space)
     if (running?.partition_num === wanted && wanted > space.partition_num && running.state !== 'undoing')
       return this.#whenEnded(space, call)
@@ -220,14 +220,8 @@ export class PartitionChanges {
     return {transaction, result: space}
   }
 
-  async #find(dbName: string, name: string, call: Call): Promise<Stored<Space>> {
-    const stored = await findSpace(this.dependencies, dbName, name, call)
-    requireCreated(stored.value)
-    return stored
-  }
-
   async #findSettled(dbName: string, name: string, call: Call): Promise<Stored<Space>> {
-    const stored = await this.#find(dbName, name, call)
+    const stored = await findCreatedSpace(this.dependencies, dbName, name, call)
     requireSettled(stored.value)
     return stored
   }

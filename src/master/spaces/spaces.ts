@@ -9,7 +9,7 @@ import {CodedError, paramError} from '../../errors/coded-error.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {Operation} from '../../meta/store.js'
 import {amend, asRead} from '../amend.js'
-import {type Call, type Dependencies, findDb, findSpace, requireCreated, spaceOrNull} from '../dependencies.js'
+import {type Call, type Dependencies, findCreatedSpace, findDb, findSpace, spaceOrNull} from '../dependencies.js'
 import {changesPartitions, type PartitionChanges, type PartitionUpdate} from '../repartition/partition-changes.js'
 import type {Aliases} from './aliases.js'
 import type {Deletions} from './deleted/deletions.js'
@@ -56,8 +56,7 @@ export class Spaces {
   async delete(dbName: string, name: string, call: Call, {isPurge = false} = {}): Promise<void> {
     const db = await findDb(this.dependencies, dbName, call)
     for (let attempt = 1; attempt <= removalAttemptsMax; attempt++) {
-      const space = await findSpace(this.dependencies, db, name, call)
-      requireCreated(space.value)
+      const space = await findCreatedSpace(this.dependencies, db, name, call)
       const aliases = await this.aliases.bind(db.value, space, call)
       if (aliases === null) continue
       if (isPurge || this.deletions.graceSeconds === 0) {
@@ -100,8 +99,7 @@ export class Spaces {
     const {repository} = this.dependencies
     const space = await amend(repository.store, call, async () => {
       const db = await findDb(this.dependencies, dbName, call)
-      const stored = await findSpace(this.dependencies, db, name, call)
-      requireCreated(stored.value)
+      const stored = await findCreatedSpace(this.dependencies, db, name, call)
       const fault = updateFault(stored.value, update)
       if (fault !== null) throw paramError(fault)
       const newName = update.name ?? name
