@@ -102,6 +102,8 @@ const ownRootPassword = 'the password of root is not the signkey: root keeps it 
 const stopGraceMs = 5_000
 
 export class Master {
+  /** The error with which a full etcd refuses the start's writes, for as long as it does; otherwise null. */
+  refusal: CodedError | null = null
   /** What an operator should know about this start; null if there is nothing. */
   notice: string | null = null
   readonly dependencies: Dependencies
@@ -141,7 +143,6 @@ export class Master {
   readonly #restarts: RepeatedRounds<boolean> | undefined
   readonly #stopping = new AbortController()
   #entering: Promise<void> | null = null
-  #refusal: CodedError | null = null
 
   constructor(readonly options: MasterOptions) {
     const {store, keys, ps, clock, random, log, config, self} = options
@@ -238,8 +239,8 @@ export class Master {
       ({message}) => log.warn('master.start.retry', {error: message}),
       signal,
     )
-    if (this.#refusal !== null) {
-      log.warn('master.store.full', {error: this.#refusal.message, hint: this.#refusal.hint})
+    if (this.refusal !== null) {
+      log.warn('master.store.full', {error: this.refusal.message, hint: this.refusal.hint})
       this.#entering = this.#enterLater()
     }
     this.reconciler.start()
@@ -253,25 +254,20 @@ export class Master {
     log.info('master.started', {name: this.options.self.name})
   }
 
-  /** The error with which a full etcd refuses the start's writes, for as long as it does; otherwise null. */
-  get refusal(): CodedError | null {
-    return this.#refusal
-  }
-
   async #enterUnlessFull(): Promise<void> {
     try {
       await this.#enter()
-      this.#refusal = null
+      this.refusal = null
     } catch (thrown) {
       if (!isStoreFull(thrown)) throw thrown
-      this.#refusal = thrown
+      this.refusal = thrown
     }
   }
 
   async #enterLater(): Promise<void> {
     const {clock, log} = this.options
     const {signal} = this.#stopping
-    while (this.#refusal !== null) {
+    while (this.refusal !== null) {
       await clock.sleep(fullRetryMs, signal).catch(() => {})
       if (signal.aborted) return
       // Any other failure is retried as well.

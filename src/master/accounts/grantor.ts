@@ -1,7 +1,6 @@
 /** Authorises changes to users and roles. */
 import {builtInRoles, excessOver, type Role, rootRoleName, shownRole} from '../../entity/role.js'
 import {CodedError} from '../../errors/coded-error.js'
-import type {Stored} from '../../meta/repository.js'
 import {amend, asRead} from '../amend.js'
 import type {Call, Dependencies} from '../dependencies.js'
 
@@ -41,7 +40,6 @@ export async function requireWithinOwn(
 
 interface Deletion<T> {
   readonly key: string
-  read(): Promise<Stored<T> | null>
   /** Throws if the requester may not delete this record. */
   check(record: T): Promise<void>
 }
@@ -51,7 +49,7 @@ export async function deleteWithinOwn<T>(
   {repository}: Dependencies,
   requester: Requester,
   call: Call,
-  {key, read, check}: Deletion<T>,
+  {key, check}: Deletion<T>,
 ): Promise<boolean> {
   const then = [{type: 'delete', key}] as const
   // Root does not read the record, so it can also delete a damaged one.
@@ -60,7 +58,7 @@ export async function deleteWithinOwn<T>(
     return result?.type === 'delete' && result.deleted > 0
   }
   return amend(repository.store, call, async () => {
-    const stored = await read()
+    const stored = await repository.record<T>(key, call)
     if (stored === null) return {transaction: null, result: false}
     await check(stored.value)
     return {transaction: {compare: asRead(key, stored), then}, result: true}

@@ -86,8 +86,7 @@ export class Roles {
     const {repository} = this.dependencies
     const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
       key: repository.keys.role(name),
-      read: () => repository.role(name, call),
-      check: (role) => this.#requireNoStronger(role, 'delete', requester, call),
+      check: (role: Role) => this.#requireNoStronger(role, 'delete', requester, call),
     })
     if (!isDeleted) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
   }

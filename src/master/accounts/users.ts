@@ -123,8 +123,7 @@ export class Users {
     const {repository} = this.dependencies
     const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
       key: repository.keys.user(name),
-      read: () => repository.user(name, call),
-      check: (user) => this.#requireNoStronger(user, 'delete', requester, call),
+      check: (user: User) => this.#requireNoStronger(user, 'delete', requester, call),
     })
     if (!isDeleted) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
   }

@@ -35,10 +35,8 @@ export async function clusterHealth(dependencies: Dependencies, filter: HealthFi
   const atLeast = Math.max(0, ...[...dbs.items, ...spaces.items].map(({modRevision}) => modRevision))
   const reported = wanted.flatMap(({spaces: chosen}) => chosen)
   const infos = await describeSpaces(dependencies, reported, {detail: filter.detail, atLeast}, call)
-  let next = 0
   return wanted.map(({dbName, db, spaces: chosen, unknown}): DbHealth => {
-    const own = infos.slice(next, next + chosen.length)
-    next += chosen.length
+    const own = infos.splice(0, chosen.length)
     if (db === undefined) return {db_name: dbName, errors: [`db_not_exist:db:[${dbName}]`]}
     const errors = [
       ...own.flatMap((info) => info.errors ?? []),
