@@ -51,7 +51,7 @@ export interface ReplicaChange {
   /** `cancelling`: the new member is removed again, unless it has been promoted. */
   readonly state: 'running' | 'cancelling' | 'done' | 'cancelled' | 'failed'
   readonly step: ChangeStep
-  /** What the step waits for, or why it has failed so far; empty while it is being carried out. */
+  /** What the step waits for, or why it has failed so far; empty during its first attempt. */
   readonly waits_for: string
   /** Seconds since the epoch: the beginning of this step, the beginning of the change, and its end. */
   readonly since: number

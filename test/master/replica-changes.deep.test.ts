@@ -137,6 +137,23 @@ describe('with three replicas on four servers', () => {
     expect(await replicas()).not.toContain(node)
   })
 
+  it('the record of a step that keeps failing keeps the step and the reason', async () => {
+    const node = await nodeWithoutReplica()
+    const [from] = await replicas()
+    const seen = new Set<string>()
+    const {view} = harness.master.master.dependencies
+    let attempts = 0
+    server(node).behaviour.joinPartition = async () => {
+      const {step, waits_for} = view.replicaChanges.get(partitionId(1)) ?? {}
+      if (waits_for || seen.size > 0) seen.add(`${step}: ${waits_for}`)
+      if (seen.size > 0) attempts++
+      throw new CodedError('SERVICE_UNAVAILABLE', 'busy', {retryable: true})
+    }
+    await harness.call('POST', '/partitions/move_replica', {partition_ids: [1], from, to: node, wait: false})
+    await until('the step has failed for some seconds', () => attempts > 14)
+    expect([...seen]).toEqual([expect.stringMatching(/^learn: .*busy/)])
+  })
+
   it('another master completes a change whose master has stopped', async () => {
     const node = await nodeWithoutReplica()
     const [from] = await replicas()

@@ -110,6 +110,7 @@ export class ReplicaChangeRunner {
     } catch (thrown) {
       if (this.rounds.signal.aborted) return
       const {message} = toCodedError(thrown)
+      if (message === change.waits_for) return
       dependencies.log.warn('master.change.delayed', {partition, step: change.step, error: message})
       await this.#note(change, change.step, message, call).catch(() => {})
     }
@@ -133,7 +134,8 @@ export class ReplicaChangeRunner {
     if (next.step === 'wait') return this.#note(change, next.at, next.for, call)
     if (next.step === 'cancel') return this.#cancel(change, next.why, call)
     if (next.step === 'end') return this.#end(change, next.state, call)
-    await this.#note(change, next.step, '', call)
+    // A repeated attempt leaves the reason for the last failure in the record.
+    if (next.step !== change.step) await this.#note(change, next.step, '', call)
     const {dependencies} = this.parts
     const {partition_id: partitionId} = change
     const owner = identityOf(space)
@@ -229,7 +231,7 @@ export class ReplicaChangeRunner {
     if (!isNew && (waits_for === change.waits_for || clock.nowMs() - notedAtMs < progressMs)) return
     this.#notedAtMs.set(partition, clock.nowMs())
     if (isNew) log.info('master.change.step', {partition, change: change.id, add, remove, step})
-    await this.#write(change, {step, waits_for, ...(isNew ? {since: wallSeconds(clock)} : {})}, call)
+    await this.#write(change, {waits_for, ...(isNew ? {step, since: wallSeconds(clock)} : {})}, call)
   }
 
   async #cancel(change: ReplicaChange, why: string, call: Call): Promise<void> {
