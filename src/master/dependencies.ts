@@ -51,7 +51,7 @@ export async function findDb({repository}: Dependencies, nameOrId: string, optio
 }
 
 /** For what is stored under the name of a db, and outlives it: only an id needs the db to exist. Throws DB_NOT_EXIST. */
-export async function dbNameOf(dependencies: Dependencies, nameOrId: string, options: CallOptions): Promise<string> {
+export async function findDbName(dependencies: Dependencies, nameOrId: string, options: CallOptions): Promise<string> {
   return idPattern.test(nameOrId) ? (await findDb(dependencies, nameOrId, options)).value.name : nameOrId
 }
 

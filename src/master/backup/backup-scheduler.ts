@@ -11,7 +11,7 @@ import {Pool} from '../../env/tasks/pool.js'
 import {paramError} from '../../errors/coded-error.js'
 import {putRecord, unchanged} from '../../meta/repository.js'
 import type {Operation} from '../../meta/store.js'
-import {type Call, dbNameOf, findDb, findSpace} from '../dependencies.js'
+import {type Call, findDb, findDbName, findSpace} from '../dependencies.js'
 import type {LeaderElectedTask} from '../tasks/leader-elected-task.js'
 import {RepeatedRounds} from '../tasks/repeated-rounds.js'
 import {ScheduledSpace, type SchedulerParts} from './scheduled-space.js'
@@ -70,7 +70,7 @@ export class BackupScheduler {
   /** Its backups stay. Errors: PARAM_ERROR if there is none. */
   async remove(db: string, space: string, call: Call): Promise<void> {
     const {keys, store} = this.#parts.dependencies.repository
-    const key = keys.backupSchedule(await dbNameOf(this.#parts.dependencies, db, call), space)
+    const key = keys.backupSchedule(await findDbName(this.#parts.dependencies, db, call), space)
     if ((await store.get(key, call)) === null)
       throw paramError(`db:[${db}] space:[${space}] has no schedule of its own`)
     await store.transact({then: [{type: 'delete', key}]}, call)

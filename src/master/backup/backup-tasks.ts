@@ -15,7 +15,7 @@ import {errorCodes} from '../../errors/codes.js'
 import {absent, putRecord, unchanged} from '../../meta/repository.js'
 import type {Operation} from '../../meta/store.js'
 import {amend, asRead, deleting, replacing} from '../amend.js'
-import {type Call, type Dependencies, dbNameOf, ownCall, wallSeconds} from '../dependencies.js'
+import {type Call, type Dependencies, findDbName, ownCall, wallSeconds} from '../dependencies.js'
 import type {MasterSession} from '../session.js'
 import type {Background} from '../tasks/background.js'
 import {persistently} from '../tasks/persistently.js'
@@ -96,7 +96,7 @@ export class BackupTasks {
     {db, space, version}: {readonly db: string; readonly space: string; readonly version?: string},
     call: Call,
   ): Promise<BackupProgress> {
-    const dbName = await dbNameOf(this.dependencies, db, call)
+    const dbName = await findDbName(this.dependencies, db, call)
     const known = await this.#read(this.dependencies.repository.keys.backupTask(kind, dbName, space), call)
     if (known === null) return {status: 'not_found'}
     const {task, isLost} = known

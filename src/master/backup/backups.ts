@@ -18,7 +18,7 @@ import type {Partition} from '../../entity/partition.js'
 import {fieldsVersionOf, identityOf, isBeingCreated, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
 import {type CodedError, paramError, toCodedError} from '../../errors/coded-error.js'
-import {type Call, type Dependencies, dbNameOf, findCreatedSpace, findDb, rereadSpace} from '../dependencies.js'
+import {type Call, type Dependencies, findCreatedSpace, findDb, findDbName, rereadSpace} from '../dependencies.js'
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
@@ -114,7 +114,7 @@ export class Backups {
 
   /** Removes a version, also that of a space that does not exist any more. Returns the number of removed objects, 0 if there is none. */
   async remove(named: Omit<BackupName, 'cluster'>, storage: BackupStorage, call: Call): Promise<number> {
-    const name = {cluster: this.cluster, ...named, db: await dbNameOf(this.dependencies, named.db, call)}
+    const name = {cluster: this.cluster, ...named, db: await findDbName(this.dependencies, named.db, call)}
     if (!isVersion(name.version)) throw badVersion(name.version)
     const store = openObjectStore(storage, this.env)
     return this.tasks.withoutBackups(name, this.#fenceOf(name, storage), call, async (lock) => {

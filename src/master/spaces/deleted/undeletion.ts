@@ -10,8 +10,8 @@ import {amend, type ConditionalWrite} from '../../amend.js'
 import {
   type Call,
   type Dependencies,
-  dbNameOf,
   findDb,
+  findDbName,
   findSpace,
   requireValidName,
   spaceOrNull,
@@ -89,7 +89,7 @@ export class Undeletion {
   async #find(named: DeletedName, call: Call): Promise<Stored<DeletionRecord>> {
     // A range belongs to the space that has the name now, whatever its name was.
     const owner = named.range === undefined ? null : await findSpace(this.dependencies, named.db, named.space, call)
-    const dbName = await dbNameOf(this.dependencies, named.db, call)
+    const dbName = await findDbName(this.dependencies, named.db, call)
     const found = (await this.deletions.kept(call)).findLast(({value: {db_name, space, range}}) => {
       if (range?.name !== named.range || space.id !== (named.id ?? space.id)) return false
       return owner === null ? db_name === dbName && space.name === named.space : space.id === owner.value.id
