@@ -1,3 +1,10 @@
+/**
+ * Keeps the server's record in the metadata for as long as the server lives. Other nodes place partitions on a
+ * registered server and send requests to it, so the record appears only once the rpc port is open.
+ *
+ * The start has already checked that the node id is free before it opened anything (`own-record.ts`). It is checked
+ * here again, because two servers with the same id may start at the same time; only one of them gets the record.
+ */
 import type {Server, StartedServer} from '../../entity/server.js'
 import type {Env} from '../../env/env.js'
 import {Turns} from '../../env/tasks/turns.js'
