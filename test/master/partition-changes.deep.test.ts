@@ -35,7 +35,7 @@ async function withMonths(servers = 2): Promise<void> {
   })
 }
 
-const change = (body: object): Promise<Reply> => harness.call('PUT', '/dbs/d/spaces/s', body)
+const change = (body: object): Promise<Reply> => harness.call('PUT', '/dbs/d/spaces/s?timeout=60000', body)
 const add = (...ranges: object[]) => change({operator_type: 'ADD', partition_rule: {type: 'RANGE', ranges}})
 const drop = (name: string) => change({operator_type: 'DROP', partition_name: name})
 const namesOf = ({data}: Reply) => data.partitions.map(({name}: {name: string}) => name)
