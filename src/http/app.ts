@@ -6,14 +6,13 @@
  * - Every answer has `X-Request-Id` and, unless the path is unknown or the server stops, the common envelope (`envelope.ts`).
  * - Every request has a deadline (`?timeout=` in milliseconds). When it passes, the client gets a 504 as soon as its
  *   body has arrived, the handler's signal is aborted, and a late result is dropped.
- * - A request that has waited in its socket during a stall of this process is dropped if its client has given up.
  * - A request's state belongs to that request alone, and a handler that throws affects no other request.
  * - Authentication comes before the body, so a client without credentials cannot make this process hold one in memory.
  *   The body of a request for an unknown path is never read.
  * - The body is read as JSON whatever its content type is, and its 64-bit integers are preserved.
  *
  * Reading order: this file (the server), `exchange.ts`, `route.ts` (the stages of a request), `deadline.ts`, `envelope.ts`,
- * `site-guard.ts`, `auth.ts`, `privilege.ts`, `access/`, `body-memory.ts`, then `routes/` (what is served).
+ * `site-guard.ts`, `auth.ts`, `privilege.ts`, `access/`, `body-memory.ts`, `stalls.ts`, then `routes/` (what is served).
  */
 
 import {once} from 'node:events'
@@ -32,6 +31,7 @@ import {bodyMemory} from './body-memory.js'
 import {paramFault} from './envelope.js'
 import {Exchange, type RequestTarget} from './exchange.js'
 import {SiteGuard, type Sites} from './site-guard.js'
+import {Stalls} from './stalls.js'
 
 export interface AppOptions extends Pick<Env, 'log' | 'clock' | 'random'> {
   /** Null if `skip_auth` is set: then every request may do everything. */
@@ -76,17 +76,15 @@ const keepAliveMs = 72_000
 const pathParameterLengthMax = 4_096
 /** How long a server that closes waits for answers under way. */
 export const closeGraceMs = 5_000
-const tickMs = 1_000
 
 const noRoute: RequestTarget = {route: null, params: {}, query: {}}
 
 export class App {
   readonly server: Server
+  readonly stalls: Stalls
   /** Called after each answer that was sent whole. */
   onAnswer: ((exchange: Exchange, ms: number) => void) | null = null
   isClosing = false
-  /** The time of the tick before the last. It is up to two ticks ago, and more until the second tick after a stall. */
-  #ranAtMs = 0
   readonly #guard: SiteGuard | null
   readonly #routes = findMyWay({
     ignoreTrailingSlash: true,
@@ -100,21 +98,14 @@ export class App {
   })
 
   constructor(readonly options: AppOptions) {
-    const {tls, sites} = options
+    const {tls, sites, clock} = options
+    this.stalls = new Stalls(clock)
     this.#guard = sites === undefined ? null : new SiteGuard(sites, tls !== undefined)
     this.server = tls === undefined ? createServer() : tlsServer(tls)
     this.server.requestTimeout = receiveTimeoutMs
     this.server.keepAliveTimeout = keepAliveMs
     this.server.on('timeout', (socket) => this.#closeIfIdle(socket))
     this.server.on('request', (request, response) => this.#routes.lookup(request, response))
-    this.#tick(options.clock.nowMs())
-  }
-
-  #tick(lastMs: number): void {
-    const {clock} = this.options
-    const nowMs = clock.nowMs()
-    this.#ranAtMs = lastMs
-    if (!this.isClosing) clock.after(tickMs, () => this.#tick(nowMs))
   }
 
   /** Parameters of the path are written as `:name`, and `*` stands for its rest. */
@@ -129,9 +120,10 @@ export class App {
     const exchange = new Exchange(request, response, requestId(request.headers['x-request-id'], random), target, clock)
     if (response.socket === null) closeWithConnection(request, response)
     const {onAnswer} = this
-    const beganAtMs = clock.nowMs()
-    exchange.followsStall = beganAtMs - this.#ranAtMs > 3 * tickMs
-    if (onAnswer !== null) response.on('finish', () => onAnswer(exchange, clock.nowMs() - beganAtMs))
+    if (onAnswer !== null) {
+      const beganAtMs = clock.nowMs()
+      response.on('finish', () => onAnswer(exchange, clock.nowMs() - beganAtMs))
+    }
     try {
       if (this.#admit(exchange)) endpoint(exchange)?.catch((thrown: unknown) => this.#fail(exchange, thrown))
     } catch (thrown) {
@@ -193,6 +185,7 @@ export async function closeApp(app: App): Promise<void> {
   const timer = app.options.clock.after(closeGraceMs, () => app.server.closeAllConnections())
   await new Promise((resolve) => app.server.close(resolve))
   timer.cancel()
+  app.stalls.stop()
 }
 
 /** Node does not emit `close` for the response to a pipelined request if the connection closes before its turn. */

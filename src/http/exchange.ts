@@ -2,8 +2,8 @@
 import {Buffer} from 'node:buffer'
 import type {IncomingMessage, ServerResponse} from 'node:http'
 import {pipeline, Readable} from 'node:stream'
-import {type Clock, nextTurn} from '../env/clock.js'
-import {faultBody, type HttpFault, paramFault} from './envelope.js'
+import type {Clock} from '../env/clock.js'
+import {faultBody, type HttpFault} from './envelope.js'
 
 export const jsonContentType = 'application/json; charset=utf-8'
 
@@ -27,8 +27,6 @@ export interface RequestTarget {
 }
 
 export class Exchange {
-  /** Whether the request may have waited in its socket while this process was frozen or busy. */
-  followsStall = false
   /** Names and values in turn, which Node writes faster than those of `setHeader`. */
   readonly #headers: string[]
 
@@ -46,12 +44,6 @@ export class Exchange {
   get url(): string {
     const {url = '/'} = this.request
     return url[0] === '/' ? url : url.replace(/^\w+:\/\/[^/?]*\/?/, '/')
-  }
-
-  /** Throws if the client has closed the connection after the body. Node reads that in the turn after the body's end. */
-  async requireClient(): Promise<void> {
-    await nextTurn(this.clock).then(() => nextTurn(this.clock))
-    if (!this.request.socket.readable) throw paramFault(400, 'the client gave up while the server was stalled')
   }
 
   /** Adds a header to the answer. */

@@ -18,6 +18,7 @@ import {HttpContext} from './http-context.js'
 import {type BodySpec, isLargeBody, type ParsedBody, parseBody, parseLargeBody} from './parse-body.js'
 import {type Needed, privilegeNeeded, resourceOf} from './privilege.js'
 import {type BodyBounds, readBody} from './read-body.js'
+import type {Stalls} from './stalls.js'
 
 export interface RouteRequest extends ParsedBody, Pick<RequestTarget, 'params' | 'query'> {
   readonly rawBody: Buffer
@@ -83,18 +84,20 @@ const [valueWeight, pieceWeight] = [8, 3]
 interface PreparedRoute {
   readonly spec: RouteSpec
   readonly options: AppOptions
+  readonly stalls: Stalls
   readonly access: RouteAccess
   readonly isChange: boolean
   readonly bounds: BodyBounds
 }
 
 export function route(app: App, spec: RouteSpec): void {
-  const {options} = app
+  const {options, stalls} = app
   const {method, path, list} = spec
   const usual = privilegeNeeded(path, method)
   const prepared: PreparedRoute = {
     spec,
     options,
+    stalls,
     access: new RouteAccess(
       `${method} ${path}`,
       {resource: resourceOf(path), needed: spec.needs ?? usual},
@@ -130,7 +133,7 @@ class RouteCall {
   }
 
   async serve(): Promise<void> {
-    const {spec, options, access, bounds, isChange} = this.route
+    const {spec, options, stalls, access, bounds, isChange} = this.route
     const {request, target, id, url} = this.exchange
     const {clock} = options
     // If the user could not be looked up, the status is 500, whatever status the route has for its own errors.
@@ -148,7 +151,7 @@ class RouteCall {
       const arriving = readBody(request, bounds)
       const rawBody = arriving instanceof Promise ? await arriving : arriving
       this.#isReceiving = false
-      if (this.exchange.followsStall) await this.exchange.requireClient()
+      if (stalls.wasRecent()) await stalls.requireClient(request)
 
       running?.workBegins()
       const {body, pieces, vector} = isLargeBody(rawBody, spec)

@@ -461,21 +461,23 @@ describe.each([1, 100_000])('a request of %i bytes whose client has gone', (leng
   async function servedAfter(stallMs: number): Promise<unknown[]> {
     let aheadMs = 0
     const [served, ended]: [unknown[], unknown[]] = [[], []]
-    const {url, port} = await serve([{path: '/x', auth: 'user', handler: ({body}) => served.push(body)}], {
+    const {app, url, port} = await serve([{path: '/x', auth: 'user', handler: ({body}) => served.push(body)}], {
       clock: {...systemClock, nowMs: () => systemClock.nowMs() + aheadMs},
       onChange: (change) => ended.push(change),
     })
     const socket = createConnection(port, '127.0.0.1')
-    await once(socket, 'connect')
+    socket.write(`POST /x?timeout=60000 HTTP/1.1\r\nHost: x\r\nContent-Length: ${length}\r\n\r\n`)
+    await once(app.server, 'request')
     aheadMs = stallMs
-    socket.end(`POST /x HTTP/1.1\r\nHost: x\r\nContent-Length: ${length}\r\n\r\n${'1'.padEnd(length)}`)
+    socket.end('1'.padEnd(length))
     await until('it has ended', () => ended.length === 1)
     expect((await fetch(`${url}/x`, {method: 'POST', body: '2'})).status).toBe(200)
     return served
   }
 
   test('is served if it is fresh', async () => expect(await servedAfter(0)).toEqual([1, 2]))
-  test('is dropped after a stall', async () => expect(await servedAfter(30_000)).toEqual([2]))
+  test('is dropped after a stall, also if its headers came before', async () =>
+    expect(await servedAfter(30_000)).toEqual([2]))
 })
 
 test('the timeout of a request does not close its connection', async () => {

@@ -274,7 +274,7 @@ function proxy(app: App, router: Router, {method, path, auth}: Pick<RouteSpec, '
     try {
       if (auth !== 'none') await authenticator?.requireUser(authorization, request.socket)
       const body = await readBody(request, bounds)
-      if (exchange.followsStall) await exchange.requireClient()
+      if (app.stalls.wasRecent()) await app.stalls.requireClient(request)
       // An invalid timeout is left for the master to refuse.
       const timeoutMs = parseTimeout(target.query.timeout?.match(/^\+?\d+$/)?.[0]) + lateAnswerMs
       const answer = await router.proxy
