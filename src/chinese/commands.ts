@@ -102,6 +102,7 @@ export const commandsChinese = {
   'node {} does not exist ({})': '节点 {0} 不存在（{1}）',
   'node {} is not registered': '节点 {0} 未注册',
   'node {} is down since {}; it was at {}:{}': '节点 {0} 自 {1} 起已下线；其地址曾为 {2}:{3}',
+  'the move of partition {} was not cancelled: {}': '分区 {0} 的迁移未被取消：{1}',
   'process {} is one of --processes, and cannot be started alone': '进程 {0} 属于 --processes，无法单独启动',
   'process {} cannot be restarted: {}': '无法重启进程 {0}：{1}',
   'this command starts only the partition server again; stop the process and start all of its roles':

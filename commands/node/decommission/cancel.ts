@@ -18,22 +18,15 @@ export default class NodeDecommissionCancel extends BaseCommand<typeof NodeDecom
     const action = `node decommission cancel ${this.args.id}`
     const partitions = await changesLeaving(session, nodeId(this.args.id))
     await session.require('cancelMove')
-    const pathOf = (id: number) => `/schedule/replica_changes/${id}`
     const steps = partitions.map((id) => ({
       step: `cancel the move of partition ${id}`,
-      subject: pathOf(id),
+      subject: `/schedule/replica_changes/${id}`,
     }))
     return this.carryOut(proposal(action, steps, {needsApproval: steps.length > 0}), async (writer) => {
-      const masters = await session.masters()
-      const {ignoreEnded} = await import('../../../src/admin/plan/apply-plan.js')
+      const {cancelMove} = await import('../../../src/admin/plan/apply-plan.js')
       const rows = []
       for (const partition of partitions) {
-        const path = pathOf(partition)
-        // A move that has ended meanwhile must not keep the others from being cancelled.
-        const done = await writer
-          .request({action, request: `DELETE ${path}`}, () => masters.call('DELETE', path))
-          .catch(ignoreEnded)
-        if (done !== undefined) rows.push({partition})
+        if (await cancelMove(session, writer, action, partition)) rows.push({partition})
       }
       return shownRows(rows, cancelledView)
     })

@@ -202,11 +202,7 @@ export async function cancelPlan(session: Session, writer: GuardedWriter, histor
         sentence`partition ${partition} may have one replica too many: vearchctl partitions show ${partition}`,
       )
   } else if (partition !== null && current !== undefined && (await changeUnderWay(session, current)) !== null) {
-    const path = `/schedule/replica_changes/${partition}`
-    const masters = await session.masters()
-    await writer.request({action: `plan cancel ${plan.id}`, request: `DELETE ${path}`}, () =>
-      masters.call('DELETE', path).catch(ignoreEnded),
-    )
+    await cancelMove(session, writer, `plan cancel ${plan.id}`, partition)
   }
   const journal = await planJournal(session)
   await journal.keep(plan)
@@ -215,9 +211,22 @@ export async function cancelPlan(session: Session, writer: GuardedWriter, histor
   return journal.read(plan.id)
 }
 
-/** Ignores a refusal, which means that no change is in flight or that it can no longer be cancelled. */
-export function ignoreEnded(thrown: unknown): void {
-  const isRefusal =
-    thrown instanceof CodedError && thrown.outcome === 'rejected' && thrown.errorName !== 'SERVICE_UNAVAILABLE'
-  if (!isRefusal || thrown.errorName === 'AUTHENTICATION_FAILED') throw thrown
+/**
+ * Asks the masters to cancel the move of a partition. Returns false if it has ended already, or if they refuse; a refusal is a
+ * warning of the session, so that it does not keep the caller from cancelling the rest.
+ */
+export async function cancelMove(session: Session, writer: GuardedWriter, action: string, partition: number) {
+  const path = `/schedule/replica_changes/${partition}`
+  const masters = await session.masters()
+  try {
+    await writer.request({action, request: `DELETE ${path}`}, () => masters.call('DELETE', path))
+    return true
+  } catch (thrown) {
+    const isRefusal = thrown instanceof CodedError && thrown.outcome === 'rejected'
+    if (!isRefusal || ['SERVICE_UNAVAILABLE', 'AUTHENTICATION_FAILED'].includes(thrown.errorName)) throw thrown
+    // The only guard of this route is that a move is running.
+    if (thrown.errorName !== 'GUARD_FAILED')
+      session.warn(sentence`the move of partition ${partition} was not cancelled: ${thrown.said.detail}`)
+    return false
+  }
 }

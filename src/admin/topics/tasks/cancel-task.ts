@@ -4,7 +4,7 @@ import {sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {type CodedError, isError, notFound, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
-import {ignoreEnded} from '../../plan/apply-plan.js'
+import {cancelMove} from '../../plan/apply-plan.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {proposal} from '../../session/changes/proposal.js'
 import type {Session} from '../../session/session.js'
@@ -59,7 +59,7 @@ export async function prepareCancel(session: Session, id: string): Promise<Prepa
       else if (kind !== 'plan') await mark(writer, keys.backupTask(kind, db, space))
       else {
         const {partition} = (await mark(writer, keys.runningPlan(subject))) as RunningPlan
-        if (partition !== null) await remove(writer, `/schedule/replica_changes/${partition}`).catch(ignoreEnded)
+        if (partition !== null) await cancelMove(session, writer, action, partition)
       }
       return {rows: [{...task, state: kind === 'restart' ? 'cancelled' : 'cancelling'}], source: null, warnings: []}
     },
