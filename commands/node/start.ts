@@ -154,11 +154,11 @@ A partition server keeps the node id of its data directory; a new server gets th
       instead: this.#instead(who.roles),
       logsToConsole: this.globals.debug,
       startedWith: {
-        ...startCommandOf(this.argv, {
-          roles: this.args.role ?? [],
-          conf: this.globals.conf ?? null,
-          isDetached: isDetached(process.env),
-        }),
+        ...startCommandOf(
+          this.argv,
+          {roles: this.args.role ?? [], conf: this.globals.conf ?? null, isDetached: isDetached(process.env)},
+          this.flags.processes,
+        ),
         ...(await supervisionOf()),
         instance: Buffer.from(this.env.random.bytes(8)).toString('hex'),
         version: await this.commands.packageVersion(),

@@ -65,6 +65,17 @@ test('servers of one process are restarted together, and a process in the foregr
   })
 })
 
+test.each([
+  ['1', false],
+  ['2', true],
+  ['auto', true],
+])('whether a process of --processes %s returns after a restart: %s', (count, returns) => {
+  const cluster = new ClusterFixture()
+  const start = {ip: '', rpc_port: 1, data: [], sinceMs: 0, command: `node start ps --processes ${count}`}
+  cluster.records.set(keys.startedServer(nodeId(1)), start)
+  expect(clusterProcesses(cluster.snapshot()).find(({name}) => name === 'node 1')).toMatchObject({returns})
+})
+
 test('an upgrade asks the next process when the last is back with its version, and the cluster is healthy', () => {
   const cluster = new ClusterFixture()
   const runs = (node: number, instance: string, version: string, command = 'node start ps --detach') => {

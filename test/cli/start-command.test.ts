@@ -14,10 +14,15 @@ test.each<[words: string, conf: string | null, command: string]>([
   ],
   ['ps --processes 4 --preflight strict', null, 'node start ps --processes 4'],
 ])('%s', (words, conf, command) => {
-  expect(startCommandOf(words.split(' '), {roles: ['ps'], conf, isDetached: false})).toEqual({
+  expect(startCommandOf(words.split(' '), {roles: ['ps'], conf, isDetached: false}, 4)).toEqual({
     command,
     ...(conf === null ? {} : {conf: resolve(conf)}),
   })
+})
+
+test('--processes auto is recorded as its number, which other machines cannot know', () => {
+  const start = {roles: ['ps'], conf: null, isDetached: false}
+  expect(startCommandOf(['ps', '--processes=auto'], start, 8).command).toBe('node start ps --processes 8')
 })
 
 test('a node in the background is started there again, with the same words', () => {

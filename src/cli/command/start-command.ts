@@ -13,11 +13,12 @@ const paths = new Set(['data-dir', 'pid-file'])
 
 /**
  * `words` are the command line after `node start`; `conf` is its configuration file, wherever that was named. A process in the
- * background does not have `--detach` among its words.
+ * background does not have `--detach` among its words. `processes` is the value of `--processes`, whose word may be `auto`.
  */
 export function startCommandOf(
   words: readonly string[],
   {roles, conf, isDetached}: Readonly<{roles: readonly string[]; conf: string | null; isDetached: boolean}>,
+  processes = 1,
 ): StartedWith {
   const kept = ['node', 'start', ...roles]
   const file = conf === null ? null : resolve(conf)
@@ -26,7 +27,7 @@ export function startCommandOf(
     const [, name = '', given] = /^--([\w-]+)(?:=(.*))?$/s.exec(word) ?? []
     if (switches.has(name)) kept.push(word)
     if (!valued.has(name)) continue
-    const value = given ?? words[at + 1] ?? ''
+    const value = name === 'processes' ? String(processes) : (given ?? words[at + 1] ?? '')
     kept.push(`--${name}`, paths.has(name) ? resolve(value) : value)
   }
   if (isDetached) kept.push('--detach')

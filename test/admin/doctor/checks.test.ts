@@ -1560,6 +1560,7 @@ test('a server that shares its configuration file with another one on its machin
   }
   expect(nextBeside('10.0.0.3')).toEqual(['ulimit -n 65536; vearchctl node restart 3  # on 10.0.0.3'])
   expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2').join()).toContain('node restart --all')
+  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 1').join()).toContain('node restart 3')
   expect(nextBeside('10.0.0.2')).toEqual(['ulimit -n 65536; vearchctl node restart /etc/ps.toml  # on 10.0.0.3'])
 })
 

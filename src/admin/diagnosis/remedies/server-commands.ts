@@ -12,6 +12,7 @@ import {
   portHolder,
   type Started,
   startAgain,
+  startsSeveral,
   usualStart,
 } from './start-commands.js'
 import {stopObjections} from './stop-objections.js'
@@ -46,13 +47,13 @@ export function restartCommand(
   {metadata}: Pick<ClusterSnapshot, 'metadata'>,
   {isForced = false}: {readonly isForced?: boolean} = {},
 ): string {
-  const [{conf = 'FILE', unit, command: started = ''}, {machine}] = startOf(id, metadata)
+  const [{conf = 'FILE', unit, command: started}, {machine}] = startOf(id, metadata)
   // The file would restart every server of the machine that was started with it.
   const isShared = [...metadata.startedServers].some(
     ([other, {value}]) => other !== id && value.conf === conf && value.ip === machine,
   )
   // One of several processes cannot be started alone.
-  const shared = started.includes(' --processes') ? '--all' : id
+  const shared = startsSeveral(started) ? '--all' : id
   const command =
     unit === undefined
       ? `vearchctl node restart ${isShared ? shared : shellWord(conf)}${isForced ? ' --force=quorum' : ''}`

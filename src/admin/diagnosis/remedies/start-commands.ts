@@ -3,7 +3,7 @@
  * they have to run. Pure.
  */
 import type {StartedServer} from '../../../entity/server.js'
-import {shellWord} from '../../../entity/shell-word.js'
+import {shellWord, wordsOfCommand} from '../../../entity/shell-word.js'
 import {addressIn} from '../../../env/net/port-state.js'
 import {isVearch} from '../../session/product/product.js'
 import {expiredCertificate, isThere, isTlsMismatch, type NoAnswer} from '../../snapshot/answer.js'
@@ -39,6 +39,11 @@ export function startFacts({config, metadata}: Pick<ClusterSnapshot, 'config' | 
   return {isVearch: isVearch(metadata), ...(config.answered ? {conf: config.value.path} : {})}
 }
 
+/** Whether a recorded command line started several processes. Only records of earlier versions have `auto` for their number. */
+export function startsSeveral(command = ''): boolean {
+  return wordsOfCommand(command).some((word, at, words) => words[at - 1] === '--processes' && Number(word) !== 1)
+}
+
 /** For a process that has ended. */
 export function startAgain({command, unit}: Started, {usual, machine}: ProcessPlace): string {
   return on(machine, unit === undefined ? commandLine(command, usual) : `systemctl start ${unit}`)
@@ -60,8 +65,7 @@ export function endAndStartAgain(started: Started, place: ProcessPlace): string 
   // Another program may have the id since, and the port.
   const kill = `ps -o args= -p ${pid} | grep -q 'node start' && kill -9 ${pid}`
   // The process that started several of them starts this one again.
-  const isStartedAgain = / --processes /.test(command ?? '')
-  return on(place.machine, isStartedAgain ? kill : `${kill}; ${commandLine(command, place.usual)}`)
+  return on(place.machine, startsSeveral(command) ? kill : `${kill}; ${commandLine(command, place.usual)}`)
 }
 
 /** Shows the program that listens at a port of a process which has ended. */

@@ -4,7 +4,6 @@
  * moves as rarely as possible.
  */
 
-import {availableParallelism} from 'node:os'
 import {resolve} from 'node:path'
 import {requireConfig} from '../../../config/loaded.js'
 import {type NodeId, nodeId} from '../../../entity/ids.js'
@@ -16,6 +15,7 @@ import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, configError, misuse, refused} from '../../../errors/coded-error.js'
 import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
+import {startsSeveral} from '../../diagnosis/remedies/start-commands.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {overrule, type Proposal, proposal} from '../../session/changes/proposal.js'
@@ -145,8 +145,7 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
     )
   }
   // Its command line would start all of the processes, and fail at the ports of those that still run.
-  const count = words.find((_, at) => words[at - 1] === '--processes')
-  if ((count === 'auto' ? availableParallelism() : Number(count)) > 1) {
+  if (startsSeveral(words.map(shellWord).join(' '))) {
     const detail = sentence`process ${running.pid} is one of --processes, and cannot be started alone`
     throw refused(detail, 'vearchctl node restart --all')
   }

@@ -5,6 +5,7 @@ import {groupBy} from '../../../entity/maps.js'
 import type {RestartStep} from '../../../entity/routine.js'
 import {wordsOfCommand} from '../../../entity/shell-word.js'
 import type {StartedWith} from '../../../env/process/own-process.js'
+import {startsSeveral} from '../../diagnosis/remedies/start-commands.js'
 import {type ClusterSnapshot, knownRouters, machineOfRouter} from '../../snapshot/cluster-snapshot.js'
 import {leadersByNode} from '../../snapshot/replica-facts.js'
 
@@ -61,13 +62,11 @@ export function clusterProcesses(snapshot: ClusterSnapshot): ClusterProcess[] {
 function joinedParts(parts: readonly [Part, ...Part[]]): ClusterProcess {
   const [{host, started}] = parts
   const {instance = null, version = null, unit, command = ''} = started
-  const words = wordsOfCommand(command)
-  const isWorker = words.some((word, at) => words[at - 1] === '--processes' && Number(word) > 1)
   return {
     ...{name: parts.map(({name}) => name).join(', '), instance, host, version},
     roles: [...new Set(parts.map(({role}) => role))],
     nodes: parts.flatMap(({node}) => node ?? []),
-    returns: unit !== undefined || isWorker || words.includes('--detach'),
+    returns: unit !== undefined || startsSeveral(command) || wordsOfCommand(command).includes('--detach'),
   }
 }
 
