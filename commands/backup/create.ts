@@ -8,8 +8,7 @@ import {listSpaces, spaceNamed} from '../../src/admin/topics/entities/space-row.
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {byteSize} from '../../src/cli/flags/value-flags.js'
-import {notify} from '../../src/cli/output/output.js'
-import {taskProgress} from '../../src/cli/output/task-progress.js'
+import {taskProgress, tellNotBegun} from '../../src/cli/output/task-progress.js'
 import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
@@ -53,9 +52,7 @@ A directory must be shared by all masters and partition servers, at the same pat
           rows.push(await carryOutTask(this.session, writer, {space, request, storage}, taskProgress))
         }
       } finally {
-        const [current, ...later] = spaces.slice(rows.length).map(({db, space}) => `${db}/${space}`)
-        if (later.length > 0)
-          notify(this.words.translate(sentence`stopped at ${current}; not begun: ${later.join(', ')}`))
+        tellNotBegun(spaces.slice(rows.length), this.words)
       }
       return shownRows(rows, backupTaskView, storage.store.place)
     })

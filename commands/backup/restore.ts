@@ -10,7 +10,7 @@ import {listSpaces, type SpaceName, type SpaceRow, spaceNamed} from '../../src/a
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {notify} from '../../src/cli/output/output.js'
-import {taskProgress} from '../../src/cli/output/task-progress.js'
+import {taskProgress, tellNotBegun} from '../../src/cli/output/task-progress.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {integer, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
@@ -84,9 +84,10 @@ For a backup of another cluster, name that cluster with --of-cluster.`
       try {
         for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))
       } finally {
-        const [current, ...later] = tasks.slice(rows.length).map(({space}) => `${db}/${space.space}`)
-        if (later.length > 0)
-          notify(this.words.translate(sentence`stopped at ${current}; not begun: ${later.join(', ')}`))
+        tellNotBegun(
+          tasks.slice(rows.length).map(({space}) => space),
+          this.words,
+        )
       }
       const warnings = present.map(({name, record}) =>
         isBeingCreated(record)
