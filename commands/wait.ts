@@ -75,6 +75,7 @@ export default class Wait extends BaseCommand<typeof Wait> {
     const {for: condition, state, gone} = this.flags
     const {timeout = timeoutMsDefault} = this.globals
     const {things: named} = this.args
+    if (this.globals.at !== undefined) throw misuse(sentence`the past does not change, so leave out --at`)
     const kind = singular[named] ?? named
     // A name of the wrong form would match nothing, which --gone takes for success.
     if (kind === 'spaces' && this.args.name !== undefined) spaceNamed(this.args.name)

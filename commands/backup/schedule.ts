@@ -11,8 +11,8 @@ import {backupScheduleView} from '../../src/cli/views/document-backup-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {misuse} from '../../src/errors/coded-error.js'
 
-const {credentials: _, ...placeFlags} = storageFlags
 const withStorage = {dependsOn: ['to']}
+const ofBucket = <Flag>(flag: Flag): Flag => ({...flag, ...withStorage})
 
 export default class BackupSchedule extends RequestCommand<typeof BackupSchedule> {
   static override summary = 'Show, set or remove schedules by which the masters back up spaces.'
@@ -28,7 +28,9 @@ No keys are stored: for S3, each master and partition server uses its own creden
   static override args = {name: string({description: 'DB/SPACE or DB; default: all'})}
   static override flags = {
     to: text({description: 'directory, or s3://BUCKET/PREFIX', helpValue: 'STORAGE', exclusive: ['remove']}),
-    ...placeFlags,
+    endpoint: ofBucket(storageFlags.endpoint),
+    region: ofBucket(storageFlags.region),
+    'virtual-hosted': ofBucket(storageFlags['virtual-hosted']),
     every: duration({description: 'time between two backups; default: 1d', helpValue: '1d', ...withStorage}),
     keep: duration({
       description: 'how far back a restore stays possible; default: 7d',

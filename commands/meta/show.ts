@@ -5,6 +5,8 @@ import {shown, withColumns} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {recordView, summaryView} from '../../src/cli/views/meta-view.js'
+import {sentence} from '../../src/entity/sentence.js'
+import {misuse} from '../../src/errors/coded-error.js'
 
 export default class MetaShow extends BaseCommand<typeof MetaShow> {
   static override summary = 'Show the records of one kind, or count all kinds.'
@@ -34,6 +36,10 @@ export default class MetaShow extends BaseCommand<typeof MetaShow> {
   async run() {
     const {raw: isRaw, 'with-revision': withRevision, 'with-key': withKey} = this.flags
     const kind = metaKinds.find((name) => name === this.args.kind)
+    const flag = ['raw', 'with-revision', 'with-key'].find((name) => this.typedFlags.has(name))
+    const ofRecords = this.args.selector ?? (flag && `--${flag}`)
+    if (kind === undefined && ofRecords !== undefined)
+      throw misuse(sentence`${ofRecords} needs a kind of record`, sentence`available: ${metaKinds.join(', ')}`)
     const meta = await this.session.reading()
     if (kind === undefined) return shown(await summarizeMeta(meta), summaryView)
     const listing = await listMeta(meta, kind, {selector: this.args.selector ?? null, isRaw})

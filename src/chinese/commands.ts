@@ -103,6 +103,11 @@ export const commandsChinese = {
   'node {} is not registered': '节点 {0} 未注册',
   'node {} is down since {}; it was at {}:{}': '节点 {0} 自 {1} 起已下线；其地址曾为 {2}:{3}',
   'the move of partition {} was not cancelled: {}': '分区 {0} 的迁移未被取消：{1}',
+  '{} is a directory, so the flags for S3 do not apply; a bucket is s3://BUCKET/PREFIX':
+    '{0} 是目录，S3 的选项不适用；存储桶应写作 s3://BUCKET/PREFIX',
+  '{} needs a kind of record': '{0} 需要指定记录的种类',
+  'the past does not change, so leave out --at': '过去的状态不会改变，请去掉 --at',
+  '--{} has no effect on this output': '--{0} 对此输出不起作用',
   'process {} is one of --processes, and cannot be started alone': '进程 {0} 属于 --processes，无法单独启动',
   'process {} cannot be restarted: {}': '无法重启进程 {0}：{1}',
   'this command starts only the partition server again; stop the process and start all of its roles':

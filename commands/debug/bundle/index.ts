@@ -1,5 +1,6 @@
 import {hasServerLogs} from '../../../src/admin/topics/debug/bundle-logs.js'
 import {writeBundle} from '../../../src/admin/topics/debug/write-bundle.js'
+import {requireNode} from '../../../src/admin/topics/nodes/registered.js'
 import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {list} from '../../../src/cli/flags/global-flags.js'
 import {redactFlag, redactionOf} from '../../../src/cli/flags/redact-flag.js'
@@ -9,6 +10,8 @@ import {shownRows} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
 import {bundleView} from '../../../src/cli/views/capture-view.js'
+import {nodeId} from '../../../src/entity/ids.js'
+import {isError} from '../../../src/errors/coded-error.js'
 
 const logsForMsDefault = 3_600_000
 
@@ -38,6 +41,7 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
   async run() {
     const {nodes, 'exclude-nodes': excluded = [], 'size-limit': sizeMax = null, since} = this.flags
     const [only, without] = [nodes === undefined ? null : new Set(wordIds(nodes)), new Set(wordIds(excluded))]
+    for (const id of only ?? without) await this.#checkNode(id, {isExcluded: only === null})
     const isAsked = (node: number) => (only?.has(node) ?? true) && !without.has(node)
     const row = await writeBundle(this.session, {
       path: this.args.file ?? null,
@@ -48,5 +52,13 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
     })
     if (this.globals['dry-run']) notify(this.words.planned)
     return shownRows([row], bundleView)
+  }
+
+  /** A list of servers to leave out may be older than the removal of one, which must not prevent a bundle. */
+  async #checkNode(id: number, {isExcluded}: {readonly isExcluded: boolean}): Promise<void> {
+    await requireNode(await this.session.reading(), nodeId(id)).catch((thrown: unknown) => {
+      if (!isExcluded || !isError(thrown, 'NOT_FOUND')) throw thrown
+      notify(`${this.words.warning}: ${this.words.translate(thrown.said.detail)}`)
+    })
   }
 }

@@ -40,7 +40,9 @@ export function plainOptions(words: Words): PresentOptions {
 }
 
 export async function present<Row>(result: Result<Row>, options: PresentOptions): Promise<void> {
-  const {rows, hidden} = chosenRows(result, options)
+  const isText = textOf(result, options) !== undefined
+  if (isText) warnOfUnused(['filter', 'sort', 'limit'], options)
+  const {rows, hidden} = isText ? {rows: result.rows, hidden: 0} : chosenRows(result, options)
   const {warnings, leadingWarnings = 0} = result
   warn(warnings.slice(0, leadingWarnings), options)
   await write(await resultText({...result, rows}, options))
@@ -54,11 +56,22 @@ export async function resultText<Row>(result: Result<Row>, options: PresentOptio
   const {rows, view} = result
   if (format === 'json') return `${jsonText(successEnvelope(result), 2)}\n`
   if (format === 'yaml') return (await import('./yaml-text.js')).yamlText(successEnvelope(result))
-  const isPlain = (format === 'table' || format === 'wide') && options.columns === null
-  if (result.text !== undefined && isPlain) return result.text
+  const text = textOf(result, options)
+  if (text !== undefined) return text
   const colors = hasColors(process.stdout, options.color)
   const width = options.truncate ? terminalWidth() : null
   return render(rows, view, {...options, format, colors, width, isTerminal: process.stdout.isTTY === true})
+}
+
+/** The text that is shown in place of the rows, if any. */
+function textOf({text}: Pick<Result<unknown>, 'text'>, {format, columns}: PresentOptions): string | undefined {
+  return (format === 'table' || format === 'wide') && columns === null ? text : undefined
+}
+
+export function warnOfUnused(flags: readonly ('filter' | 'sort' | 'limit')[], options: PresentOptions): void {
+  const {warning, say} = options.words
+  for (const flag of flags)
+    if (options[flag] !== null) notify(`${warning}: ${say`--${flag} has no effect on this output`}`)
 }
 
 /** Applies `--filter`, `--sort` and `--limit`. */

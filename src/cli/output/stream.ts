@@ -6,7 +6,7 @@ import {sentence} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {write} from './output.js'
-import {chosenRows, type PresentOptions, resultText} from './present.js'
+import {chosenRows, type PresentOptions, resultText, warnOfUnused} from './present.js'
 import {shownRows, type View} from './view.js'
 
 export interface StreamOptions {
@@ -25,6 +25,7 @@ export async function streamRows<Row>(
   {presentation, clock, source, interrupt, forMs}: StreamOptions,
 ): Promise<void> {
   if (presentation.limit === 0) return
+  warnOfUnused(['sort'], presentation)
   const closed = new AbortController()
   const timeout = new AbortController()
   const onClosed = () => closed.abort()

@@ -60,7 +60,10 @@ async function storageAt(
   {disk}: Env,
   variables: StorageVariables,
 ): Promise<BackupStorage> {
-  if (!/^(\w+:\/\/|s3:)/i.test(place)) return {kind: 'directory', path: resolve(place)}
+  if (!/^(\w+:\/\/|s3:)/i.test(place)) {
+    if (!(endpoint || region || credentials || isVirtualHosted)) return {kind: 'directory', path: resolve(place)}
+    throw misuse(sentence`${place} is a directory, so the flags for S3 do not apply; a bucket is s3://BUCKET/PREFIX`)
+  }
   const [, bucket, prefix = ''] = /^s3:\/\/([^/]+)\/?(.*?)\/*$/.exec(place) ?? []
   if (bucket === undefined || !isPlainPath({bucket, prefix})) {
     throw misuse(sentence`${place} is not a storage`, sentence`examples: /mnt/backups, s3://BUCKET/PREFIX`)
