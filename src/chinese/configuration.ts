@@ -14,6 +14,12 @@ export const configurationChinese = {
   'set your own secret; in a cluster that has run, follow "The signkey" in docs/accounts.md':
     '请设置自己的密钥；如果集群已经运行过，请按 docs/accounts.md 中的“The signkey”操作',
   '{} is relative to the directory in which the node is started': '{0} 是相对于节点启动目录的路径',
+  'no node can start with this file yet: {}: {}': '节点还无法用此文件启动：{0}：{1}',
+  'no certificate can be read from this file, so its expiry was not checked':
+    '无法从此文件读取证书，因此未检查其有效期',
+  'check the path on the machine of the node': '请在节点所在的机器上检查该路径',
+  'the certificate {} expired at {}': '证书 {0} 已于 {1} 过期',
+  'replace the file': '请更换该文件',
   'use an absolute path': '请使用绝对路径',
   '{} is in a temporary directory, which the system may empty': '{0} 位于临时目录，系统可能会清空它',
   'use a permanent directory': '请使用不会被清空的目录',

@@ -26,10 +26,12 @@ export function setValue(text: string, key: string, value: string, path: string)
   // Faults that the file has already are tolerated, but not one of this key: another wrong value can have the same text.
   const known = faultsOf(text, path).filter((fault) => fault.key !== key.toLowerCase())
   if (known.some((fault) => fault.key === '')) requireConfig(loadConfig(text, path))
+  // The first key of a new table leaves its other keys missing.
+  const isFresh = (fault: ConfigFinding) => String(fault.text) !== 'missing' && !known.some((old) => isSame(old, fault))
   let refusal: ConfigFinding | undefined
   for (const literal of [value, JSON.stringify(value)]) {
     const changed = withLiteral(text, key, literal)
-    const fresh = faultsOf(changed.text, path).filter((fault) => !known.some((old) => isSame(old, fault)))
+    const fresh = faultsOf(changed.text, path).filter(isFresh)
     if (fresh.length === 0 && isOneValue(changed.text, key, literal)) return changed
     // what is wrong with the value as it was typed says more than what is wrong with it as a string
     if (refusal === undefined || refusal.key === '') refusal = fresh.find(({key}) => key !== '') ?? refusal ?? fresh[0]

@@ -2,6 +2,7 @@
 import {readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, beforeEach, expect} from 'vitest'
+import {Authority} from '../harness/certificates.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {home, runCli, runJson} from '../harness/run-cli.js'
 import {describe, test} from '../harness/with-etcd.js'
@@ -126,6 +127,36 @@ rpc_port = ${port} # kept
     const secret = await runCli(['config', 'set', 'global.signkey', 'other', '--conf', conf, '--json'])
     expect(secret.stdout).not.toMatch(/sesame|other/)
     expect(await readFile(conf, 'utf8')).toContain('signkey = "other"')
+  })
+
+  test('create [tls] key by key, and say which keys are still missing', async () => {
+    const conf = await write('tls.toml', text(8081))
+    const set = async (key: string) => {
+      const {code, body} = await runJson(['config', 'set', `tls.${key}`, `/etc/${key}.pem`, '--conf', conf])
+      return [code, body.warnings?.map((warning) => /tls\.\w+/.exec(warning)?.[0])]
+    }
+    expect((await runCli(['config', 'set', 'tls.mutual', 'maybe', '--conf', conf])).code).toBe(25)
+    expect(await set('cert_file')).toEqual([0, ['tls.key_file', 'tls.ca_file']])
+    expect(await set('key_file')).toEqual([0, ['tls.ca_file']])
+    expect(await set('ca_file')).toEqual([0, []])
+    expect((await runCli(['config', 'show', '--conf', conf])).code).toBe(0)
+  })
+
+  test('report a certificate that has expired or cannot be read', async () => {
+    const authority = await Authority.make(365, home)
+    const files = {...(await authority.sign('node')), ca_file: authority.ca_file}
+    const keys = Object.entries(files).map(([key, path]) => `${key} = "${path}"\n`)
+    const conf = await write('expired.toml', `${text(8081)}[tls]\n${keys.join('')}`)
+    const found = async () =>
+      (await runJson(['config', 'lint', conf])).body.data?.filter(({text}) => /expir/.test(String(text)))
+    expect(await found()).toEqual([])
+    await authority.renew('node', -1)
+    expect(await found()).toMatchObject([{severity: 'warning', key: 'tls.cert_file', line: 12}])
+    await authority.remove()
+    expect(await found()).toMatchObject([
+      {severity: 'note', key: 'tls.cert_file'},
+      {severity: 'note', key: 'tls.ca_file'},
+    ])
   })
 
   test('compare the effective values of two files', async () => {

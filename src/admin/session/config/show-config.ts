@@ -1,11 +1,13 @@
 import {lintConfig} from '../../../config/lint.js'
-import {type ConfigFinding, requireConfig} from '../../../config/loaded.js'
+import {type ConfigFinding, type LoadedConfig, requireConfig} from '../../../config/loaded.js'
 import {nearestName} from '../../../config/nearest.js'
 import {schema} from '../../../config/schema.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
+import {expiryOf} from '../../../env/net/certificate.js'
 import {notFound} from '../../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
+import {readBytes} from '../text-file.js'
 import {readConfig} from './read-config.js'
 
 export interface ConfigRow {
@@ -49,10 +51,28 @@ const isBelow = (key: string, part: string) => `${key}.`.startsWith(`${part}.`)
 export async function checkConfig(env: Env, path: string | null): Promise<Listing<ConfigFinding>> {
   const loaded = await readConfig(env, path)
   const order = ['error', 'warning', 'note']
-  const rows = [...loaded.findings, ...lintConfig(loaded)].sort(
+  const rows = [...loaded.findings, ...lintConfig(loaded), ...(await expiredCertificates(env, loaded))].sort(
     (a, b) => order.indexOf(a.severity) - order.indexOf(b.severity) || (a.line ?? 0) - (b.line ?? 0),
   )
   const worst = rows[0]?.severity
   const exit = worst === 'error' ? 'critical' : worst === 'warning' ? 'degraded' : 'ok'
   return {rows, source: loaded.path, warnings: [], exit}
+}
+
+/** A certificate that cannot be read is only a note, because the configuration may be that of another machine. */
+async function expiredCertificates({disk, clock}: Env, {values}: LoadedConfig): Promise<ConfigFinding[]> {
+  const readExpiry = async (path: string) => expiryOf(await readBytes(disk, path))
+  const findings: ConfigFinding[] = []
+  for (const {key, value, origin} of values.filter(({key}) => key === 'tls.cert_file' || key === 'tls.ca_file')) {
+    const place = {key, line: origin.from === 'file' ? origin.line : null}
+    const expiry = await readExpiry(String(value)).catch(() => null)
+    if (expiry === null) {
+      const text = sentence`no certificate can be read from this file, so its expiry was not checked`
+      findings.push({severity: 'note', ...place, text, hint: sentence`check the path on the machine of the node`})
+    } else if (expiry.expiresAtMs <= clock.wallMs()) {
+      const text = sentence`the certificate ${expiry.name} expired at ${new Date(expiry.expiresAtMs).toISOString()}`
+      findings.push({severity: 'warning', ...place, text, hint: sentence`replace the file`})
+    }
+  }
+  return findings
 }
