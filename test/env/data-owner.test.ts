@@ -30,6 +30,15 @@ test.skipIf(!isRoot)('root does not start a node whose data belongs to another u
   await expect(assertOwnData([directory], 'start')).resolves.toBeUndefined()
 })
 
+test.skipIf(!isRoot)('a user without a name is given to sudo by its id', async () => {
+  await mkdir(join(directory, 'raft'))
+  await chown(join(directory, 'raft'), 54_321, 54_321)
+  await expect(assertOwnData([directory], 'start')).rejects.toMatchObject({
+    message: expect.stringContaining('belongs to uid 54321'),
+    hint: expect.stringContaining("sudo -u '#54321' vearchctl"),
+  })
+})
+
 test('a file that may not be opened is reported with its owner', async () => {
   const path = join(directory, 'file')
   await writeFile(path, '')

@@ -5,7 +5,7 @@
 import {readdir, readFile, stat} from 'node:fs/promises'
 import {dirname, join, resolve} from 'node:path'
 import {sentence, type Text} from '../../entity/sentence.js'
-import {shellCommand} from '../../entity/shell-word.js'
+import {shellCommand, shellWord} from '../../entity/shell-word.js'
 import {CodedError, isError} from '../../errors/coded-error.js'
 
 const root = 0
@@ -16,11 +16,11 @@ export async function assertOwnData(directories: readonly string[], command: 'st
   for (const directory of directories) {
     const owner = await onlyOwner(directory)
     if (owner === null || owner === root) continue
-    const user = await nameOf(owner)
+    const [user, name] = [await nameOf(owner, 'uid '), shellWord(await nameOf(owner, '#'))]
     throw new CodedError(
       'DATA_DIR_UNWRITABLE',
       sentence`the data in ${directory} belongs to ${user}, who could not open files that root writes`,
-      {hint: sentence`start the service, or run this command as its user: sudo -u ${user} vearchctl node ${command} …`},
+      {hint: sentence`start the service, or run this command as its user: sudo -u ${name} vearchctl node ${command} …`},
     )
   }
 }
@@ -58,8 +58,9 @@ async function uidOf(path: string): Promise<number | null> {
   return (await stat(path).catch(() => null))?.uid ?? null
 }
 
-async function nameOf(uid: number): Promise<string> {
+/** A user without a name is its id after `prefix`. */
+async function nameOf(uid: number, prefix = ''): Promise<string> {
   const users = await readFile('/etc/passwd', 'utf8').catch(() => '')
   const line = users.split('\n').find((user) => user.split(':')[2] === `${uid}`)
-  return line?.split(':')[0] ?? `uid ${uid}`
+  return line?.split(':')[0] ?? `${prefix}${uid}`
 }
