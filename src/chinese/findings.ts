@@ -178,8 +178,7 @@ export const findingsChinese = {
   'its etcd member does not respond: {errors}': '其 etcd 成员无响应：{errors}',
   'etcd has reached its quota and refuses every change ({errors}): compact it, defragment it, then clear the alarm':
     'etcd 已达到配额，拒绝所有修改（{errors}）：请压缩历史、整理碎片，然后清除告警',
-  'fragmented: the file has {bytes} bytes for {live} bytes of records':
-    '碎片过多：文件 {bytes} 字节，其中记录只有 {live} 字节',
+  'fragmented: {unused} bytes of the file are unused': '碎片过多：文件中有 {unused} 字节未使用',
   'masters and etcd members differ': 'master 与 etcd 成员不一致',
   'Each master registers itself under /member/. Routers and servers read their list of masters from there: they try a surplus entry in vain and never use a master that is missing.':
     '每个 master 在 /member/ 下登记自己。router 和服务器从那里读取 master 列表：多余的条目会被白白尝试，缺少的 master 永远不会被使用。',

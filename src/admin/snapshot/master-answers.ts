@@ -58,8 +58,10 @@ export async function masterReport(
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
     const version = isObject(data.version) ? String(data.version.build_version ?? '') : ''
-    const memberErrors = memberErrorsIn((stats ?? (isStoreUp ? await askStats() : null))?.data)
-    const report = {cluster: data.name, version, members: membersIn(members.data), memberErrors, aheadMs}
+    const ofStore = objectsAmong((stats ?? (isStoreUp ? await askStats() : null))?.data)
+    const unused = ofStore.map(({dbSize, dbSizeInUse}) => (dbSizeInUse ? Number(dbSize) - Number(dbSizeInUse) : 0))
+    const store = {memberErrors: memberErrorsIn(ofStore), unusedStoreBytes: Math.max(0, ...unused)}
+    const report = {cluster: data.name, version, members: membersIn(members.data), ...store, aheadMs}
     const unreached = unreachedIn(pinged?.data)
     const faults = {...(data.cut_off === true && {isCutOff: true}), ...(unreached.length > 0 && {unreached})}
     return answered({...report, ...certificateIn(data), ...faults}, source)

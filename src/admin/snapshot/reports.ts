@@ -57,6 +57,8 @@ export interface MasterReport extends RouterReport {
   readonly members: readonly ReportedMember[]
   /** Alarms and connection failures of etcd's members. Empty if the master does not report them. */
   readonly memberErrors: readonly ReportedMemberErrors[]
+  /** The most that a defragmentation would free on one member. Absent in bundles of earlier versions. */
+  readonly unusedStoreBytes?: number
   /**
    * How far the master's wall clock was ahead of this machine's when the answer came, in milliseconds; null if unknown.
    */

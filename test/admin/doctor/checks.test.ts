@@ -881,7 +881,16 @@ const rows: readonly Row[] = [
     ['master http://10.0.0.9:8817'],
     nothing,
   ],
-  ['an etcd database with much free space inside', 'VC125', store(600_000_000), ['cluster'], nothing],
+  [
+    'an etcd database with much free space inside',
+    'VC125',
+    (cluster) => {
+      store(600_000_000)(cluster)
+      cluster.masters = [fromMaster('http://m1:8817', {unusedStoreBytes: 590_000_000})]
+    },
+    ['cluster'],
+    ['an etcd database that is filled by its history or by other clusters', store(600_000_000)],
+  ],
   [
     'an etcd member without a master record',
     'VC126',

@@ -181,6 +181,12 @@ test('a master that is late with its report on etcd is asked for it again', asyn
   expect(masters[0]).toMatchObject({value: {memberErrors: [{id: '7', errors: ['alarm:NOSPACE']}]}})
 })
 
+test('a master reports what a defragmentation would free, of the members that tell it', async () => {
+  const stats = [{dbSize: 9000}, {dbSize: 4096, dbSizeInUse: 1024}, {dbSize: 4096, dbSizeInUse: 4096}]
+  const {masters} = await takeSnapshot({masters: [master({...vearch, '/members/stats': stats})]})
+  expect(masters[0]).toMatchObject({value: {unusedStoreBytes: 3072}})
+})
+
 test('the answers of a master of another cluster are not used', async () => {
   await record(1, await refused())
   const foreign = master({...vearch, '/': {name: 'other', version: {}}})

@@ -10,7 +10,7 @@ const say = texts({
   'VC125.silent': 'its etcd member does not respond: {errors}',
   'VC125.full':
     'etcd has reached its quota and refuses every change ({errors}): compact it, defragment it, then clear the alarm',
-  'VC125.loose': 'fragmented: the file has {bytes} bytes for {live} bytes of records',
+  'VC125.loose': 'fragmented: {unused} bytes of the file are unused',
   'health.storeSilent': 'the etcd member[ of master {master}] does not respond: {errors}',
   'health.storeFull': 'etcd has reached its quota: metadata cannot be changed until it is compacted and defragmented',
   'health.storeErrors': 'etcd reports: {errors}',
@@ -21,11 +21,9 @@ const say = texts({
 const quotaBytesDefault = 8_589_934_592
 const warnFrom = 0.5
 const criticalFrom = 0.8
-/**
- * The file is worth a defragmentation if it is larger than `fragmentedBytesMin` and than this many times its content.
- */
-const fragmentedFactor = 10
-const fragmentedBytesMin = 256 * 1024 * 1024
+/** A defragmentation frees only what is unused, not the history. It is worth it from this share and this size. */
+const unusedShareMin = 0.9
+const unusedBytesMin = 256 * 1024 * 1024
 
 export const vc125 = doctorCheck({
   code: 'VC125',
@@ -56,6 +54,7 @@ export const vc125 = doctorCheck({
     const {dbBytes: bytes, quotaBytes = quotaBytesDefault} = snapshot.store.value
     const share = bytes / quotaBytes
     const {bytes: live} = snapshot.metadata
+    const unused = Math.max(0, ...snapshot.masters.map((one) => (one.answered && one.value.unusedStoreBytes) || 0))
     const says = [evidence(snapshot.store.source, {dbSize: bytes, live, quota: quotaBytes})]
     if (share >= warnFrom) {
       const used = percent(share)
@@ -67,8 +66,8 @@ export const vc125 = doctorCheck({
         evidence: says,
         next: 'vearchctl master etcd compact --reclaim',
       }
-    } else if (bytes > fragmentedBytesMin && bytes > live * fragmentedFactor) {
-      const message = say('VC125.loose', {bytes, live})
+    } else if (unused > Math.max(unusedBytesMin, bytes * unusedShareMin)) {
+      const message = say('VC125.loose', {unused})
       yield {severity: 'note', subject: ofCluster, message, evidence: says, next: 'vearchctl master etcd defrag'}
     }
   },
