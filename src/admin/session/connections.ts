@@ -10,6 +10,7 @@ import {basename} from 'node:path'
 import type {Config, TlsConfig} from '../../config/config.js'
 import {requireConfig} from '../../config/loaded.js'
 import {parseJson} from '../../entity/json.js'
+import {getOrMake} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import type {NodeRequest} from '../../env/net/node-request.js'
@@ -39,6 +40,8 @@ export interface ConnectionsEnv extends Env {
   readonly askPassword: ((of: string) => Promise<string>) | null
 }
 
+type EtcdClient = MetaStore | EtcdReader | EtcdMaintenance
+
 const registeredTimeoutMs = 1_000
 
 /** The retry of a request to a silent server still waits for the connection of the first attempt. */
@@ -46,9 +49,7 @@ const connectTimeoutMs = 10_000
 
 export class Connections {
   #config: Promise<Config> | null = null
-  #store: Promise<MetaStore> | null = null
-  #reader: Promise<EtcdReader> | null = null
-  #maintenance: Promise<EtcdMaintenance> | null = null
+  readonly #etcdClients = new Map<string, Promise<EtcdClient>>()
   #snapshot: Promise<Uint8Array> | null = null
   /** The content of the revision that was requested last. */
   #content: {readonly revision: number | null; readonly content: MetaContent} | null = null
@@ -81,26 +82,22 @@ export class Connections {
   }
 
   store(): Promise<MetaStore> {
-    this.#store ??= Promise.all([this.#etcdAddress(), import('../../meta/etcd-store.js')]).then(
-      ([address, {EtcdStore}]) => new EtcdStore(address, this.env),
-    )
-    return this.#store
+    return this.#etcdClient('store', async () => (await import('../../meta/etcd-store.js')).EtcdStore)
   }
 
   /** Supports only reads, and is ready sooner than `store()`. */
   reader(): Promise<EtcdReader> {
-    this.#reader ??= Promise.all([this.#etcdAddress(), import('../../meta/etcd-reader/etcd-reader.js')]).then(
-      ([address, {EtcdReader}]) => new EtcdReader(address, this.env),
-    )
-    return this.#reader
+    return this.#etcdClient('reader', async () => (await import('../../meta/etcd-reader/etcd-reader.js')).EtcdReader)
   }
 
   /** For the administration of etcd itself. */
   maintenance(): Promise<EtcdMaintenance> {
-    this.#maintenance ??= Promise.all([this.#etcdAddress(), import('../../meta/etcd-store-maintenance.js')]).then(
-      ([address, {EtcdMaintenance}]) => new EtcdMaintenance(address, this.env),
-    )
-    return this.#maintenance
+    return this.#etcdClient('admin', async () => (await import('../../meta/etcd-store-maintenance.js')).EtcdMaintenance)
+  }
+
+  #etcdClient<C extends EtcdClient>(name: string, load: () => Promise<new (at: EtcdStoreOptions, env: Env) => C>) {
+    const open = () => Promise.all([this.#etcdAddress(), load()]).then(([at, Client]) => new Client(at, this.env))
+    return getOrMake(this.#etcdClients, name, open) as Promise<C>
   }
 
   /** The content of the target's snapshot file at a revision, or its latest content if `revision` is null. */
@@ -222,11 +219,9 @@ export class Connections {
 
   /** Idempotent. A connection that is requested afterwards is opened again. */
   async close(): Promise<void> {
-    const closing = [this.#reader, this.#store, this.#maintenance].map((open) => open?.then((client) => client.close()))
+    const closing = [...this.#etcdClients.values()].map((open) => open.then((client) => client.close()))
     const stopping = this.#nodes?.then((client) => client.stop())
-    this.#store = null
-    this.#reader = null
-    this.#maintenance = null
+    this.#etcdClients.clear()
     this.#nodes = null
     await Promise.allSettled([...closing, stopping])
   }

@@ -324,6 +324,12 @@ export class Session {
     this.#deadline.cancel()
   }
 
+  /** As `end`, for a session that does not share its connections. */
+  close(): Promise<void> {
+    this.end()
+    return this.connections.close()
+  }
+
   async #store(): Promise<MetaStore> {
     await this.#noteStoreRequest()
     return this.connections.store()

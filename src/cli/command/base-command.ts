@@ -120,12 +120,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const target = chooseTarget({...sources, contexts: await this.contexts.targets()})
     const connections = new Connections(target, {...this.env, secrets: {}, askPassword: passwordPrompt(this.words)})
     const session = new Session(connections, this.session.options)
-    try {
-      return await read(session)
-    } finally {
-      session.end()
-      await connections.close()
-    }
+    return read(session).finally(() => session.close())
   }
 
   protected get contexts(): Contexts {

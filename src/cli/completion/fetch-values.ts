@@ -43,8 +43,7 @@ export async function fetchValues(kind: ValueKind, words: readonly string[], fla
       if (kind === 'plan') return await planValues(session)
       return liveValues(await viewOf(await session.reading()), false)
     } finally {
-      session.end()
-      await connections.close()
+      await session.close()
     }
   } catch {
     return () => []

@@ -34,11 +34,7 @@ export async function pointInTimeNamed(session: Session, contexts: Contexts, nam
   if (!known.has(name)) return {reading: await fileReading(session, name), isOfCluster: false, close}
   const target = chooseTarget({named: name, flags: {}, environment: {}, inUse: null, contexts: known})
   const other = new Session(new Connections(target, session.connections.env), session.options)
-  const closeOther = async () => {
-    other.end()
-    await other.connections.close()
-  }
-  return {reading: await other.reading(), isOfCluster: false, close: closeOther}
+  return {reading: await other.reading(), isOfCluster: false, close: () => other.close()}
 }
 
 /** Null unless the name is `live`, a revision or a time. */
