@@ -73,17 +73,10 @@ export async function contentBytes(
     })
   }
   try {
-    return unsealed(bytes, await passphraseIn(disk, passphraseFile))
+    return unsealed(bytes, await readPassword(disk, passphraseFile))
   } catch (thrown) {
     if (!(thrown instanceof CodedError)) throw thrown
     const hint = thrown.errorName === 'AUTHENTICATION_FAILED' ? {hint: `check the passphrase in ${passphraseFile}`} : {}
     throw new CodedError(thrown.errorName, `${path}: ${thrown.detail}`, {cause: thrown, ...hint})
   }
-}
-
-/** Returns the text of the file without its final newline. Errors: NOT_FOUND; USAGE if the passphrase is empty. */
-export async function passphraseIn(disk: Disk, path: string): Promise<string> {
-  const passphrase = (await readText(disk, path, {isSecret: true})).replace(/\r?\n$/, '')
-  if (passphrase !== '') return passphrase
-  throw misuse(`the passphrase file ${path} is empty`)
 }

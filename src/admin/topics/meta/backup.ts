@@ -13,7 +13,7 @@ import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {passphraseIn, requireNewFile} from '../../session/text-file.js'
+import {readPassword, requireNewFile} from '../../session/text-file.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 
 export interface BackupRow {
@@ -50,7 +50,7 @@ export async function backUp(
   {file, passphraseFile}: BackupOptions,
   take: () => Promise<Taken>,
 ): Promise<Listing<BackupRow>> {
-  const passphrase = passphraseFile === null ? null : await passphraseIn(disk, passphraseFile)
+  const passphrase = passphraseFile === null ? null : await readPassword(disk, passphraseFile)
   const {content, cluster, revision, keys, source, ending} = await take()
   const kept = passphrase === null ? content : await encrypted(content, passphrase, random)
   const path = file ?? `${encodeURIComponent(cluster)}-${revision}.${ending}${passphrase === null ? '' : '.sealed'}`
