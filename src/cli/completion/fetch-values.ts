@@ -11,7 +11,7 @@ import type {MetaReading} from '../../meta/reading.js'
 import type {KeyValue} from '../../meta/store.js'
 import {targetOf} from '../flags/target-flags.js'
 import type {ManifestFlag} from '../manifest.js'
-import {candidatesMax, type ValuesOf} from './completer.js'
+import type {ValuesOf} from './completer.js'
 import {type KnownCluster, liveValues} from './live-values.js'
 import type {ValueKind} from './value-kinds.js'
 
@@ -40,25 +40,16 @@ export async function fetchValues(kind: ValueKind, words: readonly string[], fla
       interrupt: new AbortController().signal,
     })
     try {
-      if (kind === 'plan') return await planValues(session)
-      return liveValues(await viewOf(await session.reading()), false)
+      if (kind !== 'plan') return liveValues(await viewOf(await session.reading()), false)
+      const {planCandidates} = await import('./local-values.js')
+      const plans = await planCandidates('', {...session.options, disk: env.disk, cluster: await session.cluster()})
+      return () => plans
     } finally {
       await session.close()
     }
   } catch {
     return () => []
   }
-}
-
-/** The newest plans come first. */
-async function planValues(session: Session): Promise<ValuesOf> {
-  const {planJournal} = await import('../../admin/plan/apply-plan.js')
-  const plans = (await (await planJournal(session)).list()).toReversed().slice(0, candidatesMax)
-  const values = plans.map(({plan, state, done}) => ({
-    value: plan.id,
-    description: `${plan.action}: ${state}, ${done} of ${plan.steps.length} steps`,
-  }))
-  return () => values
 }
 
 async function viewOf(reading: MetaReading): Promise<KnownCluster> {

@@ -17,13 +17,15 @@ export async function localValues(kind: 'file' | 'plan', typed: string, plans: P
   return found.length > 0 ? found : fileCandidates(typed)
 }
 
-async function planCandidates(typed: string, {disk, stateDirectory, cluster}: PlansOf): Promise<Candidate[]> {
+/** The newest plans come first. */
+export async function planCandidates(typed: string, {disk, stateDirectory, cluster}: PlansOf): Promise<Candidate[]> {
   if (cluster === null) return []
   const histories = await new PlanJournal(disk, planDirectory(stateDirectory, cluster)).list()
-  return histories
-    .filter(({plan}) => plan.id.startsWith(typed))
-    .map(({plan, state}) => ({value: plan.id, description: `${state}: ${plan.action}`}))
-    .slice(-candidatesMax)
+  const newest = histories.filter(({plan}) => plan.id.startsWith(typed)).slice(-candidatesMax)
+  return newest.toReversed().map(({plan, state, done}) => ({
+    value: plan.id,
+    description: `${plan.action}: ${state}, ${done} of ${plan.steps.length} steps`,
+  }))
 }
 
 /** Hidden files are suggested only after a typed dot. */
