@@ -58,9 +58,7 @@ async function valuesOfServer(session: Session, id: number): Promise<readonly Va
   const record = await meta.get(meta.keys.server(nodeId(id)))
   if (record === null) throw notFound(sentence`node ${id} is down`, 'vearchctl node list')
   const {ip: host, rpc_port: port} = decodeRecord<Server>(record.value)
-  const answer = await (await session.nodes()).ask({id: nodeId(id), host, port}, 'configuration', {})
-  if (!answer.answered) throw answer.error
-  return answer.value.values
+  return (await (await session.nodes()).demand({id: nodeId(id), host, port}, 'configuration', {})).values
 }
 
 function shown(value: ValueInForce | undefined): unknown {

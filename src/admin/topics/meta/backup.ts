@@ -5,6 +5,7 @@
 
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
+import {buffer} from 'node:stream/consumers'
 import type {Env} from '../../../env/env.js'
 import {createPrivately} from '../../../env/files/private-file.js'
 import {isError, misuse} from '../../../errors/coded-error.js'
@@ -96,9 +97,7 @@ export async function takeEtcd(session: Session): Promise<Taken> {
     session.connections.reader(),
     session.connections.place(),
   ])
-  const chunks: Buffer[] = []
-  for await (const chunk of reader.snapshot(session.signal)) chunks.push(chunk)
-  const content = Buffer.concat(chunks)
+  const content = await buffer(reader.snapshot(session.signal))
   // This also checks that the snapshot is complete, because etcd appends its SHA-256.
   const {kvs, revision} = readContent(content, {path: `the snapshot of ${place}`, revision: null})
   const cluster = clustersIn({kvs, revision}).join(',')

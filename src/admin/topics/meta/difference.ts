@@ -1,5 +1,5 @@
 /** The differences between the metadata at two points in time, by record and field. */
-import {type MetaReading, sourceOf} from '../../../meta/reading.js'
+import {keyValuesUnder, type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {type FieldChange, recordChanges} from '../../session/changes/field-change.js'
 import type {Listing} from '../../session/listing.js'
 import {kindOf} from '../../session/records/record-kinds.js'
@@ -15,7 +15,8 @@ export interface RecordDifference extends FieldChange {
  * The exit status is `different` if there is a difference. Records that differ only in their encoding count as equal.
  */
 export async function metaDifference(before: MetaReading, after: MetaReading): Promise<Listing<RecordDifference>> {
-  const old = await valuesOf(before)
+  const kvs = await keyValuesUnder(before, before.keys.all)
+  const old = new Map(kvs.map(({key, value}) => [key.slice(before.keys.all.length), value]))
   const rows: RecordDifference[] = []
   const difference = (key: string, was: Uint8Array | null, is: Uint8Array | null) => {
     const kind = kindOf(after.keys.parse(`${after.keys.all}${key}`))
@@ -30,10 +31,4 @@ export async function metaDifference(before: MetaReading, after: MetaReading): P
   for (const [key, value] of old) difference(key, value, null)
   const exit = rows.length === 0 ? 'ok' : 'different'
   return {rows, source: `${sourceOf(before)} → ${sourceOf(after)}`, warnings: [], exit}
-}
-
-async function valuesOf(meta: MetaReading): Promise<Map<string, Uint8Array>> {
-  const values = new Map<string, Uint8Array>()
-  for await (const {key, value} of meta.scan(meta.keys.all)) values.set(key.slice(meta.keys.all.length), value)
-  return values
 }

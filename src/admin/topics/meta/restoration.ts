@@ -14,7 +14,7 @@ import {Buffer} from 'node:buffer'
 import {sentence} from '../../../entity/sentence.js'
 import {notFound, refused} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
-import type {MetaContent, MetaReading} from '../../../meta/reading.js'
+import {keyValuesUnder, type MetaContent, type MetaReading} from '../../../meta/reading.js'
 import {lastIdIn} from '../../../meta/sequence.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -54,8 +54,7 @@ export async function restoreFrom(
     const detail = `${path} does not contain cluster ${cluster}, only ${clustersIn(content).join(', ')}`
     throw notFound(detail, 'to restore it under the name of this cluster: --rename-cluster')
   }
-  let aliveServers = 0
-  for await (const _ of live.scan(live.keys.serverPrefix, {keysOnly: true})) aliveServers += 1
+  const aliveServers = (await keyValuesUnder(live, live.keys.serverPrefix)).length
   return prepareRestore(live, {content, from}, {only, aliveServers})
 }
 
