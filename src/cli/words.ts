@@ -49,19 +49,11 @@ function wordsIn(language: Language, catalogue: Catalogue) {
     /** Translates a text that has no values, as those of the help. */
     fixed: (english: string) => catalogue[english] ?? english,
     error: say`error`,
-    hint: say`hint`,
     warning: say`warning`,
-    /** Before each change that a failed command has made. */
-    changed: say`done before the error`,
-    perhapsChanged: say`may have been done`,
-    source: say`source`,
-    none: say`none`,
-    moreRows: (count: number) => say`${count} more rows hidden by --limit`,
     /** Before the list of steps. */
     planned: say`Dry run, nothing changed. Planned:`,
     noRepairs: say`The plan has no steps, because nothing was found that a plan can repair.`,
     toApply: (command: string) => say`To apply this plan: ${command}`,
-    waiting: (seconds: number, reason: string) => say`waiting for ${seconds} s: ${reason}`,
     editAgain: say`Someone else changed the record. The editor opens again with both changes.`,
     ownFault: say`this is a bug in vearchctl; run the command again with --debug for details`,
     fileFault: say`check the path, its permissions, and the free space of its disk`,

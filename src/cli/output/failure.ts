@@ -37,11 +37,12 @@ export function failureOf(thrown: unknown, words: Words): Failure {
 /** Reads the output format from the words of the command line, because an error may come before the flags are parsed. */
 export async function reportFailure(failure: Failure, argv: readonly string[], words: Words): Promise<void> {
   if (wantsJson(argv)) return write(`${jsonText(failureEnvelope(failure), 2)}\n`)
+  const {say} = words
   notify(`${words.error}: ${errorText(failure, words)}`)
-  if (failure.hint !== null) notify(`${words.hint}: ${words.translate(failure.hint)}`)
+  if (failure.hint !== null) notify(`${say`hint`}: ${words.translate(failure.hint)}`)
   for (const {txn, what, outcome} of failure.changes ?? []) {
-    const brief = shortened(what, whatMax)
-    notify(`${outcome === 'done' ? words.changed : words.perhapsChanged}: ${brief} (vearchctl audit show ${txn})`)
+    const state = outcome === 'done' ? say`done before the error` : say`may have been done`
+    notify(`${state}: ${shortened(what, whatMax)} (vearchctl audit show ${txn})`)
   }
 }
 

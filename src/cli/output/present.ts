@@ -94,12 +94,12 @@ function warn(warnings: readonly Text[], {format, words}: PresentOptions): void 
 function comment<Row>(
   {source, footnote, exit = 'ok'}: Result<Row>,
   {rows, hidden}: {rows: number; hidden: number},
-  {format, hasSource, words}: PresentOptions,
+  {format, hasSource, words: {say, translate}}: PresentOptions,
 ): void {
   if (format !== 'table' && format !== 'wide') return
   // An incomplete answer without rows does not mean that there are none.
-  if (rows === 0 && exit !== 'partial' && exit !== 'unreachable') notify(words.none)
-  if (hidden > 0) notify(words.moreRows(hidden))
-  if (footnote !== undefined) notify(words.translate(footnote))
-  if (hasSource && source !== null) notify(`${words.source}: ${source}`)
+  if (rows === 0 && exit !== 'partial' && exit !== 'unreachable') notify(say`none`)
+  if (hidden > 0) notify(say`${hidden} more rows hidden by --limit`)
+  if (footnote !== undefined) notify(translate(footnote))
+  if (hasSource && source !== null) notify(`${say`source`}: ${source}`)
 }

@@ -61,9 +61,9 @@ export function stepLine({role, step, ms, detail}: NodeStep): string {
 }
 
 /** What the start waits for and, on a second line, what to do about it. */
-export function waitLines({seconds, reason, hint}: NodeWait, words: Words, translated: Translate): string {
-  const line = words.waiting(seconds, translated(reason))
-  return hint === null ? line : `${line}\n${words.hint}: ${translated(hint)}`
+export function waitLines({seconds, reason, hint}: NodeWait, {say}: Words, translated: Translate): string {
+  const line = say`waiting for ${seconds} s: ${translated(reason)}`
+  return hint === null ? line : `${line}\n${say`hint`}: ${translated(hint)}`
 }
 
 export function findingLine(finding: ConfigFinding, translated: Translate = String): string {
