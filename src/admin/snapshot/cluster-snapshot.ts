@@ -18,8 +18,9 @@ import {sentence, type Text} from '../../entity/sentence.js'
 import type {Server} from '../../entity/server.js'
 import type {Space} from '../../entity/space.js'
 import type {Metadata} from '../session/records/metadata.js'
-import {unanswered} from './answer.js'
+import {type Answer, unanswered} from './answer.js'
 import {type ObservedPartition, observedPartitions} from './observed-partition.js'
+import type {NodeReport} from './reports.js'
 import {clusterSettingsDefault, type SnapshotFacts} from './snapshot-facts.js'
 
 export interface ClusterSnapshot extends SnapshotFacts {
@@ -124,4 +125,15 @@ export function knownRouters({
 /** Without the port. An IPv6 address stays whole, because that of a Vearch router has no port. */
 export function machineOfRouter(address: string): string {
   return /^([^:]+):\d+$/.exec(address)?.[1] ?? address
+}
+
+/** Null if the server has not answered. */
+export function nodeReport({nodes}: Pick<SnapshotFacts, 'nodes'>, node: NodeId): NodeReport | null {
+  const answer = nodes.get(node)
+  return answer?.answered === true ? answer.value : null
+}
+
+/** What those have said who answered. */
+export function reportsAmong<T>(answers: Iterable<Answer<T>>): T[] {
+  return [...answers].flatMap((answer) => (answer.answered ? [answer.value] : []))
 }

@@ -1,6 +1,6 @@
 import type {PartitionId} from '../../entity/ids.js'
 import {shellCommand} from '../../entity/shell-word.js'
-import type {ClusterSnapshot} from './cluster-snapshot.js'
+import {type ClusterSnapshot, reportsAmong} from './cluster-snapshot.js'
 import type {ObservedPartition} from './observed-partition.js'
 import {metadataLoss} from './replica-facts.js'
 
@@ -22,9 +22,7 @@ export function olderMetadata(snapshot: ClusterSnapshot): OlderMetadata | null {
   const lastId = Number(metadata.sequences.get('partition')?.value ?? 0)
   const seen = new Set(former?.partitions.filter((id) => deletions?.has(metadata.keys.partition(id)) !== true))
   const newer = new Set<PartitionId>()
-  for (const answer of nodes.values()) {
-    if (!answer.answered) continue
-    const {partitions: open, unopened = []} = answer.value
+  for (const {partitions: open, unopened = []} of reportsAmong(nodes.values())) {
     for (const {pid, doc_num} of open) if (doc_num > 0 && pid > lastId) newer.add(pid)
     for (const {partition_id: id, needs_restart} of unopened) if (needs_restart && seen.has(id)) newer.add(id)
   }

@@ -1,6 +1,6 @@
 /** Columns of each pane. The most important ones come first, because a narrow screen shows only as many as fit. */
 
-import type {ClusterSnapshot} from '../../admin/snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, nodeReport} from '../../admin/snapshot/cluster-snapshot.js'
 import {requestsOf} from '../../admin/snapshot/states/symptoms.js'
 import {type NodeLine, nodeLines} from '../../admin/topics/nodes/node-line.js'
 import {type ProcessLine, processLines} from '../../admin/topics/nodes/process-line.js'
@@ -59,10 +59,7 @@ export function paneView(pane: TopPane): View<unknown> {
 }
 
 function busyNodes(snapshot: ClusterSnapshot): (NodeLine & RateFigures)[] {
-  return nodeLines(snapshot).map((line) => {
-    const answer = snapshot.nodes.get(line.id)
-    return {...line, ...rateFigures(answer?.answered === true ? answer.value.stats?.requests : undefined)}
-  })
+  return nodeLines(snapshot).map((line) => ({...line, ...rateFigures(nodeReport(snapshot, line.id)?.stats?.requests)}))
 }
 
 function busyPartitions(snapshot: ClusterSnapshot): (PartitionLine & RateFigures)[] {

@@ -1,6 +1,6 @@
 import type {NodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
 import {presentHolders} from '../../snapshot/replica-facts.js'
 import {doctorCheck, evidence, ofPartition, recordEvidence} from '../finding.js'
@@ -58,7 +58,6 @@ export const vc110 = doctorCheck({
 })
 
 /** A server that answers for itself is one of this program, which quarantines what an original Vearch server deletes. */
-function keepsUnlisted({nodes}: ClusterSnapshot, node: NodeId): boolean {
-  const answer = nodes.get(node)
-  return answer?.answered === true && answer.value.identity !== null
+function keepsUnlisted(snapshot: ClusterSnapshot, node: NodeId): boolean {
+  return nodeReport(snapshot, node)?.identity != null
 }

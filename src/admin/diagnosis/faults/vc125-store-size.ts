@@ -1,4 +1,5 @@
 import {percent, texts} from '../../messages/message.js'
+import {reportsAmong} from '../../snapshot/cluster-snapshot.js'
 import {isQuotaReached, storeErrors} from '../../snapshot/states/conditions.js'
 import {degradation, doctorCheck, evidence, ofCluster, ofMaster} from '../finding.js'
 import {hasExternalStore} from '../store-fault.js'
@@ -54,7 +55,7 @@ export const vc125 = doctorCheck({
     const {dbBytes: bytes, quotaBytes = quotaBytesDefault} = snapshot.store.value
     const share = bytes / quotaBytes
     const {bytes: live} = snapshot.metadata
-    const unused = Math.max(0, ...snapshot.masters.map((one) => (one.answered && one.value.unusedStoreBytes) || 0))
+    const unused = Math.max(0, ...reportsAmong(snapshot.masters).map(({unusedStoreBytes = 0}) => unusedStoreBytes))
     const says = [evidence(snapshot.store.source, {dbSize: bytes, live, quota: quotaBytes})]
     if (share >= warnFrom) {
       const used = percent(share)

@@ -5,7 +5,7 @@
 
 import type {NodeId} from '../../../entity/ids.js'
 import {type Answer, isNotResponding, masterUrlOf, type NoAnswer, routerAddressOf, type Source} from '../answer.js'
-import {areRecordsOld, type ClusterSnapshot, hasNodeReports} from '../cluster-snapshot.js'
+import {areRecordsOld, type ClusterSnapshot, hasNodeReports, reportsAmong} from '../cluster-snapshot.js'
 import {leaderOf, type ObservedPartition} from '../observed-partition.js'
 import {isServing, nodesReporting, running, unconfirmedBy} from '../replica-facts.js'
 import {clusterSettingsDefault} from '../snapshot-facts.js'
@@ -89,9 +89,7 @@ export function storeErrors({store, masters, metadata}: StoreSources): StoreErro
   const isStoreSilent = !store.answered && isNotResponding(store.noAnswer)
   const found = new Map<string, StoreErrors>()
   // To a master that is cut off, all other members look silent. Its report counts only if no other master sees a fault.
-  const othersSeeFault = masters.some(
-    (answer) => answer.answered && !answer.value.isCutOff && answer.value.memberErrors.length > 0,
-  )
+  const othersSeeFault = reportsAmong(masters).some(({isCutOff, memberErrors}) => !isCutOff && memberErrors.length > 0)
   for (const answer of masters) {
     if (!answer.answered || (othersSeeFault && answer.value.isCutOff)) continue
     for (const {id, errors, endpoint = '', isSilent = false} of answer.value.memberErrors) {

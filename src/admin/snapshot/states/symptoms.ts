@@ -3,7 +3,7 @@ import type {NodeId} from '../../../entity/ids.js'
 import type {PartitionInfo} from '../../../entity/report.js'
 import type {RequestRates} from '../../../entity/request-record.js'
 import type {BrokenLink, FailingCalls, ServerSymptoms} from '../../../entity/symptoms.js'
-import type {ClusterSnapshot} from '../cluster-snapshot.js'
+import {type ClusterSnapshot, reportsAmong} from '../cluster-snapshot.js'
 import {isChanging, leaderOf, type ObservedPartition} from '../observed-partition.js'
 import {contactWith} from './node-state.js'
 
@@ -18,9 +18,7 @@ export function partitionsWith(
   {nodes, partitions}: ClusterSnapshot,
   hasSymptom: (info: PartitionInfo) => unknown,
 ): ObservedPartition[] {
-  const infos = [...nodes.values()].flatMap((answer) =>
-    answer.answered ? answer.value.partitions.filter(hasSymptom) : [],
-  )
+  const infos = reportsAmong(nodes.values()).flatMap((report) => report.partitions.filter(hasSymptom))
   return [...new Set(infos.map(({pid}) => pid))].sort((a, b) => a - b).flatMap((id) => partitions.get(id) ?? [])
 }
 

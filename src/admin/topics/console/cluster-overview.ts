@@ -13,7 +13,7 @@ import {bySeverity, type Severity, type Subject, severities} from '../../diagnos
 import {type Health, healthOfPartitions} from '../../diagnosis/health/health.js'
 import {type Catalogue, messageText, texts} from '../../messages/message.js'
 import {type Answer, masterUrlOf, routerAddressOf} from '../../snapshot/answer.js'
-import {type ClusterSnapshot, dbNameOf, serverOf, spaceName} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, dbNameOf, nodeReport, serverOf, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {docsOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {isServing, namedNodes} from '../../snapshot/replica-facts.js'
 import {processFault} from '../../snapshot/states/conditions.js'
@@ -210,13 +210,12 @@ function shownProcess(address: string, answer: Answer<unknown>): ShownProcess {
 }
 
 function shownNodes(snapshot: ClusterSnapshot): ShownNode[] {
-  const {metadata, nodes} = snapshot
+  const {metadata} = snapshot
   return [...namedNodes(snapshot)]
     .sort((a, b) => a - b)
     .map((id) => {
       const server = serverOf(snapshot, id)
-      const answer = nodes.get(id)
-      const stats = answer?.answered === true ? answer.value.stats : null
+      const stats = nodeReport(snapshot, id)?.stats ?? null
       const {requestsPerSecond, p99Ms} = rateFigures(stats?.requests)
       return {
         id,

@@ -1,6 +1,6 @@
 import {CodedError} from '../../../errors/coded-error.js'
 import type {MetaStatus} from '../../../meta/store.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, reportsAmong} from '../../snapshot/cluster-snapshot.js'
 
 /** The metadata store's own status. */
 export interface StoreFacts extends Pick<MetaStatus, 'endpoint' | 'backend' | 'version' | 'dbBytes' | 'revision'> {
@@ -14,10 +14,7 @@ export interface StoreFacts extends Pick<MetaStatus, 'endpoint' | 'backend' | 'v
 export function storeFacts({store, masters, metadata}: ClusterSnapshot): StoreFacts {
   if (!store.answered) throw new CodedError('META_UNREACHABLE', `${metadata.place}: ${store.noAnswer.detail}`)
   const {endpoint, backend, version, dbBytes, revision} = store.value
-  const errors = masters.flatMap((answer) =>
-    answer.answered
-      ? answer.value.memberErrors.flatMap(({id, errors: of}) => of.map((error) => `${id}: ${error}`))
-      : [],
-  )
+  const members = reportsAmong(masters).flatMap(({memberErrors}) => memberErrors)
+  const errors = members.flatMap(({id, errors: of}) => of.map((error) => `${id}: ${error}`))
   return {endpoint, backend, version, dbBytes, contentBytes: metadata.bytes, revision, errors: [...new Set(errors)]}
 }

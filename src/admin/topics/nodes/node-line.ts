@@ -4,7 +4,7 @@ import {isoTime} from '../../../entity/date.js'
 import type {NodeId} from '../../../entity/ids.js'
 import {getOrMake} from '../../../entity/maps.js'
 import type {Server} from '../../../entity/server.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {absenceOf, emptyNodeState, type LiveNodeState, lastKnown, nodeState} from '../../snapshot/states/node-state.js'
 import {lags, presentLeader} from '../../snapshot/states/partition-health.js'
@@ -71,8 +71,7 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
   const live = servers.get(id)
   const failed = failServers.get(id)
   const server: Partial<Server> | undefined = lastKnown(id, snapshot.metadata)
-  const answer = snapshot.nodes.get(id)
-  const report = answer?.answered === true ? answer.value : null
+  const report = nodeReport(snapshot, id)
   const lease = live?.lease ?? null
   const state = tally === undefined ? emptyNodeState(id, snapshot) : nodeState(id, snapshot)
   return {

@@ -1,6 +1,6 @@
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {unknownNode} from '../../session/node-calls.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
 import {type RateFigures, rateFigures} from '../requests/rate-figures.js'
 import {type NodeLine, nodeLines} from './node-line.js'
 
@@ -33,9 +33,8 @@ export function nodeStats(snapshot: ClusterSnapshot, ids: readonly number[]): {r
   return {rows, warnings}
 }
 
-function statsOf({nodes}: ClusterSnapshot, {id, address, partitions, leaders, docs, lag}: NodeLine): NodeStats | null {
-  const answer = nodes.get(id)
-  const stats = answer?.answered === true ? answer.value.stats : null
+function statsOf(snapshot: ClusterSnapshot, {id, address, partitions, leaders, docs, lag}: NodeLine): NodeStats | null {
+  const stats = nodeReport(snapshot, id)?.stats ?? null
   if (stats === null) return null
   const {mem, fs, cpu} = stats
   return {
