@@ -19,6 +19,11 @@ export function objectsAmong(value: unknown): JsonObject[] {
   return Array.isArray(value) ? (value as unknown[]).filter(isObject) : []
 }
 
+/** The objects in the list that is a field of `data`. */
+export function objectsIn(data: unknown, field: string): JsonObject[] {
+  return objectsAmong(isObject(data) ? data[field] : null)
+}
+
 /** Returns the lines before the first one that is incomplete or for which `read` returns null, and the offset where that begins. */
 export function wholeLines(bytes: Uint8Array, read: (line: Uint8Array) => JsonObject | null) {
   const lines: JsonObject[] = []

@@ -4,7 +4,7 @@ import {isObject, withoutUndefined} from '../../entity/json.js'
 import type {PartitionInfo, RaftStatus, ServerStats} from '../../entity/report.js'
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
-import {objectsAmong} from '../session/loose-json.js'
+import {objectsAmong, objectsIn} from '../session/loose-json.js'
 import {type Answer, answered, failed, type Source, unanswered} from './answer.js'
 import {
   certificateIn,
@@ -117,10 +117,6 @@ export async function serversOfMaster(
     reports.set(node, isUnreachable ? unanswered('unreachable', error, source) : answered(report, source))
   }
   return reports
-}
-
-function objectsIn(data: unknown, field: string) {
-  return objectsAmong(isObject(data) ? data[field] : null)
 }
 
 function infosIn(list: unknown): PartitionInfo[] {

@@ -15,6 +15,7 @@ import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Proposal, proposal} from '../../session/changes/proposal.js'
 import type {HttpCall} from '../../session/http-call.js'
 import type {Listing} from '../../session/listing.js'
+import {objectsIn} from '../../session/loose-json.js'
 import type {Capability} from '../../session/product/capabilities.js'
 import type {Session} from '../../session/session.js'
 
@@ -93,7 +94,7 @@ export async function sendRequests(
         return stored
       }),
     )
-    warnings.push(...notApplied(value.data).map(({error}) => unused(error)))
+    warnings.push(...objectsIn(value.data, 'not_applied').map(({error}) => unused(String(error))))
     const taken = isObject(value.data) && Array.isArray(value.data.aliases_taken) ? value.data.aliases_taken : []
     warnings.push(...taken.map((alias) => sentence`alias ${String(alias)} stands for another space now, and stays so`))
     rows.push({done: step, master: value.master, txn, answer: value.data ?? null})
@@ -123,11 +124,6 @@ function refuseEarlierMaster({needs = []}: MasterRequest, thrown: unknown): void
 function unused(error: string): Text {
   const server = error.replace(/^.*\bnode:\[(\d+)\]$/, 'node $1')
   return sentence`stored, but a server may not use it until it starts again or you repeat this: ${server}`
-}
-
-/** What a master says of the servers that it could not tell (`src/master/settings.ts`). */
-function notApplied(answer: unknown): readonly {readonly error: string}[] {
-  return isObject(answer) && Array.isArray(answer.not_applied) ? answer.not_applied : []
 }
 
 function hasFields(stored: unknown, wanted: unknown): boolean {

@@ -1,8 +1,7 @@
-import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import type {HttpCall} from '../../session/http-call.js'
-import {objectsAmong} from '../../session/loose-json.js'
+import {objectsIn} from '../../session/loose-json.js'
 import type {MasterReply} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 
@@ -30,13 +29,9 @@ export async function askMasters(
   }
 }
 
-/** The routers and servers that did not answer: their `role`, `node` and `error`. */
-export function unheardIn(data: unknown): Readonly<Record<string, unknown>>[] {
-  return objectsAmong(isObject(data) ? data.errors : [])
-}
-
+/** About the routers and servers that did not answer. */
 export function unheardWarnings(data: unknown): Text[] {
-  return unheardIn(data).map(({role, node, error}) =>
+  return objectsIn(data, 'errors').map(({role, node, error}) =>
     role === 'router'
       ? sentence`no response from router ${String(node)}: ${String(error)}`
       : sentence`no response from node ${String(node)}: ${String(error)}`,

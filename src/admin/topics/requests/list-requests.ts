@@ -1,7 +1,6 @@
-/** The requests of all routers and partition servers: those that run now, and the newest ones that were slow. */
-import {isObject} from '../../../entity/json.js'
 import type {RequestRecord, ServedBy} from '../../../entity/request-record.js'
 import type {Listing} from '../../session/listing.js'
+import {objectsIn} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {askMasters, unheardWarnings} from './ask-masters.js'
 
@@ -37,8 +36,7 @@ async function listed(session: Session, path: string, rank: (row: ListedRequest)
 }
 
 export function requestsIn(data: unknown): ListedRequest[] {
-  const requests = isObject(data) && Array.isArray(data.requests) ? data.requests : []
-  return (requests as readonly (RequestRecord & ServedBy)[]).map((request) => ({
+  return (objectsIn(data, 'requests') as unknown as readonly (RequestRecord & ServedBy)[]).map((request) => ({
     id: request.id,
     since: request.since,
     ms: request.ms,

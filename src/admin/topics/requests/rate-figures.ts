@@ -1,11 +1,10 @@
-/** How busy and how fast a router or a partition server was in the last minute. */
-import {isObject} from '../../../entity/json.js'
 import type {RequestRates, ServedBy} from '../../../entity/request-record.js'
 import type {Listing} from '../../session/listing.js'
+import {objectsIn} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {inNodeTime} from '../../snapshot/asking.js'
 import {namesMasters} from '../../snapshot/collect-snapshot.js'
-import {askMasters, unheardIn, unheardWarnings} from './ask-masters.js'
+import {askMasters, unheardWarnings} from './ask-masters.js'
 
 /** All are null if the process did not tell, and the percentiles also if it had no requests. */
 export interface RateFigures {
@@ -33,10 +32,10 @@ export function rateFigures(rates: Partial<RequestRates> | undefined): RateFigur
 export async function routerFigures(session: Session): Promise<Listing<RouterFigures>> {
   const ask = (until: AbortSignal) => askMasters(session, '/requests/rates?role=router', {until})
   const {data, master} = await inNodeTime(session, ask)
-  const rates = isObject(data) && Array.isArray(data.rates) ? (data.rates as readonly (RequestRates & ServedBy)[]) : []
+  const rates = objectsIn(data, 'rates') as unknown as readonly (RequestRates & ServedBy)[]
   const rows = [
     ...rates.map((each) => ({address: each.node, ...rateFigures(each)})),
-    ...unheardIn(data).map(({node}) => ({address: String(node), ...rateFigures(undefined)})),
+    ...objectsIn(data, 'errors').map(({node}) => ({address: String(node), ...rateFigures(undefined)})),
   ]
   return {rows, source: `master ${master}`, warnings: unheardWarnings(data)}
 }
