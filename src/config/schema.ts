@@ -404,6 +404,9 @@ export const schema = {
 }
 export type SectionName = keyof typeof schema
 
+/** Every key as `table.key`. */
+export const allKeys = Object.entries(schema).flatMap(([of, rows]) => Object.keys(rows).map((key) => `${of}.${key}`))
+
 /** Keys in existing files that have no effect in Vearch or here, with the reason. */
 export const deadKeys: Readonly<Partial<Record<SectionName, Readonly<Record<string, string>>>>> = {
   global: {path: 'ignored, as in Vearch, which replaces it with the path of the file'},

@@ -7,7 +7,7 @@ import {configError, misuse} from '../errors/coded-error.js'
 import {loadConfig} from './load.js'
 import {type ConfigFinding, requireConfig} from './loaded.js'
 import {didYouMean} from './nearest.js'
-import {schema} from './schema.js'
+import {allKeys} from './schema.js'
 import {tomlPlaces} from './toml-lines.js'
 
 export interface SetValue {
@@ -78,17 +78,14 @@ function partsOf(path: string): [section: string, name: string] {
 
 /** Errors: USAGE. */
 function requireKey(key: string): void {
-  const known = Object.entries(schema).flatMap(([section, rows]) =>
-    Object.keys(rows).map((name) => `${section}.${name}`),
-  )
   const plain = key.toLowerCase().replace(/\[\d+\]/, '')
   const isElement = /^masters\[\d+\]\./i.test(key)
-  if (known.includes(plain) && plain.startsWith('masters.') === isElement) return
+  if (allKeys.includes(plain) && plain.startsWith('masters.') === isElement) return
   throw misuse(
     sentence`unknown key: ${key}`,
     plain.startsWith('masters.')
       ? 'for the first master, write masters[0].KEY'
-      : (didYouMean(plain, known) ?? sentence`to list all keys: vearchctl config show`),
+      : (didYouMean(plain, allKeys) ?? sentence`to list all keys: vearchctl config show`),
   )
 }
 

@@ -1,7 +1,7 @@
 import {lintConfig} from '../../../config/lint.js'
 import {type ConfigFinding, type LoadedConfig, requireConfig} from '../../../config/loaded.js'
 import {nearestName} from '../../../config/nearest.js'
-import {schema} from '../../../config/schema.js'
+import {allKeys} from '../../../config/schema.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
 import {expiryOf} from '../../../env/net/certificate.js'
@@ -24,9 +24,8 @@ export async function showConfig(env: Env, path: string | null, part: string | n
   const loaded = await readConfig(env, path)
   requireConfig(loaded)
   const isAsked = (key: string) => part === null || [key, unnumbered(key)].some((name) => isBelow(name, part))
-  const known = Object.entries(schema).flatMap(([table, keys]) => Object.keys(keys).map((key) => `${table}.${key}`))
-  if (part !== null && !known.some((key) => isBelow(key, unnumbered(part)))) {
-    const nearest = known.find((key) => key.endsWith(`.${part}`)) ?? nearestName(part, known)
+  if (part !== null && !allKeys.some((key) => isBelow(key, unnumbered(part)))) {
+    const nearest = allKeys.find((key) => key.endsWith(`.${part}`)) ?? nearestName(part, allKeys)
     const hint = nearest === null ? 'vearchctl config show' : sentence`did you mean ${nearest}?`
     throw notFound(sentence`${part} is no table or key of the configuration`, hint)
   }
