@@ -2,7 +2,7 @@ import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
-import {contextFieldView} from '../../src/cli/views/context-view.js'
+import {settingView} from '../../src/cli/views/entity-view.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {misuse} from '../../src/errors/coded-error.js'
 
@@ -27,6 +27,6 @@ export default class ContextCreate extends BaseCommand<typeof ContextCreate> {
     if (lost !== undefined) throw misuse(sentence`a context cannot store --${lost}`)
     await this.contexts.create(name, {...this.typedContext(), ...(this.flags.protected ? {protected: true} : {})})
     this.announceDryRun()
-    return shown(await this.contexts.show(name), contextFieldView)
+    return shown(await this.contexts.show(name), settingView)
   }
 }

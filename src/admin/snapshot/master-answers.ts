@@ -7,11 +7,11 @@ import {toCodedError} from '../../errors/coded-error.js'
 import {objectsAmong, objectsIn} from '../session/loose-json.js'
 import {type Answer, answered, failed, type Source, unanswered} from './answer.js'
 import {
-  certificateIn,
   type MasterReport,
   type NodeReport,
   type ReportedMember,
   type ReportedMemberErrors,
+  routerReportIn,
   unreachedIn,
 } from './reports.js'
 
@@ -57,14 +57,13 @@ export async function masterReport(
     ])
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
-    const version = isObject(data.version) ? String(data.version.build_version ?? '') : ''
     const ofStore = objectsAmong((stats ?? (isStoreUp ? await askStats() : null))?.data)
     const unused = ofStore.map(({dbSize, dbSizeInUse}) => (dbSizeInUse ? Number(dbSize) - Number(dbSizeInUse) : 0))
     const store = {memberErrors: memberErrorsIn(ofStore), unusedStoreBytes: Math.max(0, ...unused)}
-    const report = {cluster: data.name, version, members: membersIn(members.data), ...store, aheadMs}
+    const report = {...routerReportIn(data), members: membersIn(members.data), ...store, aheadMs}
     const unreached = unreachedIn(pinged?.data)
     const faults = {...(data.cut_off === true && {isCutOff: true}), ...(unreached.length > 0 && {unreached})}
-    return answered({...report, ...certificateIn(data), ...faults}, source)
+    return answered({...report, ...faults}, source)
   } catch (thrown) {
     return failed(thrown, source)
   }

@@ -6,7 +6,7 @@
  */
 
 import {join} from 'node:path'
-import {jsonOrNull} from '../../entity/json.js'
+import {objectLines} from '../../admin/session/loose-json.js'
 import type {Clock} from '../../env/clock.js'
 import type {Disk} from '../../env/disk.js'
 import {appendPrivately, writePrivately} from '../../env/files/private-file.js'
@@ -43,7 +43,8 @@ export class History {
     const bytes = await this.env.disk.readFile(this.path).catch(() => null)
     const lines = bytes === null ? [] : new TextDecoder().decode(bytes).split('\n').slice(0, -1)
     if (lines.length > fileLinesMax) await writePrivately(this.path, `${lines.slice(-historyLinesMax).join('\n')}\n`)
-    const commands = lines.slice(-historyLinesMax).flatMap(commandIn).reverse()
+    const entries = objectLines(bytes).slice(-historyLinesMax)
+    const commands = entries.flatMap(({cmd}) => (typeof cmd === 'string' ? [cmd] : [])).reverse()
     return commands.filter((command, at) => command !== commands[at - 1])
   }
 
@@ -64,9 +65,4 @@ const secret = /passw(?:or)?d(?!-file)|passphrase|token|secret|signkey|\bapi.?ke
 
 export function isKept(line: string): boolean {
   return line.trim() !== '' && !line.startsWith(' ') && !secret.test(line)
-}
-
-function commandIn(line: string): string[] {
-  const cmd = (jsonOrNull(line) as Partial<HistoryEntry> | null)?.cmd
-  return typeof cmd === 'string' ? [cmd] : []
 }

@@ -1,4 +1,4 @@
-import type {ContextField, ContextRow} from '../../admin/session/contexts/contexts.js'
+import type {ContextRow} from '../../admin/session/contexts/contexts.js'
 import type {TestedPart} from '../../admin/session/contexts/test-target.js'
 import {fieldColumns, tonedColumn, viewOf, wideColumns} from '../output/view.js'
 
@@ -13,8 +13,6 @@ export const contextView = viewOf<ContextRow>('name', {
     tone: (row) => (row.protected ? 'bad' : null),
   },
 })
-
-export const contextFieldView = viewOf<ContextField>('key', fieldColumns('key', 'value'))
 
 export const testedView = viewOf<TestedPart>('part', {
   ...fieldColumns('part', 'address'),

@@ -10,6 +10,7 @@ import type {Env} from '../../../env/env.js'
 import {createPrivately} from '../../../env/files/private-file.js'
 import {isError, misuse} from '../../../errors/coded-error.js'
 import {backupLines} from '../../../meta/offline/meta-backup.js'
+import {sealed} from '../../../meta/offline/sealed-file.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {noMetadata} from '../../session/absent-cluster.js'
 import type {Listing} from '../../session/listing.js'
@@ -53,17 +54,12 @@ export async function backUp(
 ): Promise<Listing<BackupRow>> {
   const passphrase = passphraseFile === null ? null : await readPassword(disk, passphraseFile)
   const {content, cluster, revision, keys, source, ending} = await take()
-  const kept = passphrase === null ? content : await encrypted(content, passphrase, random)
+  const kept = passphrase === null ? content : sealed(content, passphrase, random)
   const path = file ?? `${encodeURIComponent(cluster)}-${revision}.${ending}${passphrase === null ? '' : '.sealed'}`
   await requireNewFile(disk, path)
   await createPrivately(path, kept)
   const sha256 = createHash('sha256').update(kept).digest('hex')
   return {rows: [{file: path, cluster, revision, keys, bytes: kept.length, sha256}], source, warnings: []}
-}
-
-async function encrypted(content: Buffer, passphrase: string, random: Env['random']): Promise<Buffer> {
-  const {sealed} = await import('../../../meta/offline/sealed-file.js')
-  return sealed(content, passphrase, random)
 }
 
 /**
