@@ -31,7 +31,8 @@ export function objectChanges(before: unknown, after: unknown): FieldChange[] | 
 export function fieldChanges(before: unknown, after: unknown, field = ''): FieldChange[] {
   if (isObject(before) && isObject(after)) {
     const names = new Set([...Object.keys(before), ...Object.keys(after)])
-    return [...names].flatMap((name) => fieldChanges(ownField(before, name), ownField(after, name), join(field, name)))
+    const prefix = field === '' ? '' : `${field}.`
+    return [...names].flatMap((name) => fieldChanges(ownField(before, name), ownField(after, name), prefix + name))
   }
   const [old, now] = [byName(before), byName(after)]
   if (old !== null && now !== null) {
@@ -71,8 +72,4 @@ function shown(value: unknown, field: string): unknown {
 
 function isPassword(field: string): boolean {
   return /password[^.]*$/i.test(field)
-}
-
-function join(parent: string, name: string): string {
-  return parent === '' ? name : `${parent}.${name}`
 }
