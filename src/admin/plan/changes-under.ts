@@ -84,7 +84,9 @@ async function breach(
 function textWithout({value}: KeyValue, ignored: ReadonlySet<string>): string {
   const record = jsonOrNull(value)
   if (!isObject(record)) return stringifyJson(record)
-  return stringifyJson(Object.fromEntries(Object.entries(record).filter(([field]) => !ignored.has(field))))
+  const kept = Object.fromEntries(Object.entries(record).filter(([field]) => !ignored.has(field)))
+  // A leader reports the replicas in its own order.
+  return stringifyJson(Array.isArray(kept.replicas) ? {...kept, replicas: kept.replicas.toSorted()} : kept)
 }
 
 /** Of a cordon the value is compared, of the other records of a server only their existence. */

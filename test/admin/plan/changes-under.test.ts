@@ -39,6 +39,7 @@ test('what a leader only reports breaks no plan, unless the plan writes the reco
   const elected = {...reported, leader_name: 2, term: 4, status: {1: 1, 2: 1, 3: 2}}
   expect(await isBroken(move, elected)).toBe(false)
   expect(await isBroken(move, {...elected, replicas: [1, 2]})).toBe(true)
+  expect(await isBroken(move, {...elected, replicas: [2, 3, 1]})).toBe(false)
   expect(await isBroken(move, '{')).toBe(true)
   expect(await isBroken({do: 'writeRecord', key, value: null}, reported)).toBe(true)
 })
