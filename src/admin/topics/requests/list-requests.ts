@@ -1,3 +1,4 @@
+/** The requests of all routers and partition servers: those that run now, and the newest ones that were slow. */
 import type {RequestRecord, ServedBy} from '../../../entity/request-record.js'
 import type {Listing} from '../../session/listing.js'
 import {objectsIn} from '../../session/loose-json.js'

@@ -1,3 +1,4 @@
+/** How busy and how fast a router or a partition server was in the last minute. */
 import type {RequestRates, ServedBy} from '../../../entity/request-record.js'
 import type {Listing} from '../../session/listing.js'
 import {objectsIn} from '../../session/loose-json.js'
