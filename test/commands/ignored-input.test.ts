@@ -1,9 +1,7 @@
 /** Arguments and flags that cannot have an effect are refused or reported. */
-import {existsSync} from 'node:fs'
-import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
-import {home, runCli} from '../harness/run-cli.js'
+import {runCli} from '../harness/run-cli.js'
 import {describe, test} from '../harness/with-etcd.js'
 
 let etcd: TestEtcd
@@ -22,22 +20,19 @@ describe('input without an effect', () => {
     ['backup schedule web --virtual-hosted', '--to'],
     ['backup list --from backups/prod --endpoint http://127.0.0.1:1', 'backups/prod is a directory'],
     ['backup list --from backups --credentials keys', 'backups is a directory'],
-    ['meta show summary foo', 'foo needs a kind of record'],
-    ['meta show --raw', '--raw needs a kind of record'],
     ['wait nodes --at 2 --timeout 1s', 'the past does not change'],
     ['wait nodes --at 1h-ago --timeout 1s', 'the past does not change'],
   ])('is refused: %s', async (line, message) => {
     expect(await run(line)).toMatchObject({code: 2, stderr: expect.stringContaining(message)})
   })
 
-  test('is refused: a bundle of a node that does not exist', async () => {
-    const file = join(home, 'none.jsonl')
-    const {code, stderr} = await run(`debug bundle ${file} --nodes 4,99`)
-    expect([code, stderr, existsSync(file)]).toEqual([3, expect.stringContaining('node 99 does not exist'), false])
+  test.each(['foo', '--raw'])('is reported for the summary of the metadata: %s', async (word) => {
+    const stderr = `warning: ${word} needs a kind of record\n`
+    expect(await run(`meta show summary ${word}`)).toMatchObject({code: 0, stderr})
   })
 
-  test('is reported: a bundle without a node that does not exist', async () => {
-    const {code, stderr} = await run('debug bundle --exclude-nodes 4,99 --dry-run')
+  test.each(['--nodes', '--exclude-nodes'])('is reported for a bundle: %s with an unknown node', async (flag) => {
+    const {code, stderr} = await run(`debug bundle ${flag} 4,99 --dry-run`)
     expect([code, stderr.match(/node \d+ does not exist/g)]).toEqual([0, ['node 99 does not exist']])
   })
 

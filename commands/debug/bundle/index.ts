@@ -41,7 +41,7 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
   async run() {
     const {nodes, 'exclude-nodes': excluded = [], 'size-limit': sizeMax = null, since} = this.flags
     const [only, without] = [nodes === undefined ? null : new Set(wordIds(nodes)), new Set(wordIds(excluded))]
-    for (const id of only ?? without) await this.#checkNode(id, {isExcluded: only === null})
+    for (const id of [...(only ?? []), ...without]) await this.#warnIfUnknown(id)
     const isAsked = (node: number) => (only?.has(node) ?? true) && !without.has(node)
     const row = await writeBundle(this.session, {
       path: this.args.file ?? null,
@@ -54,10 +54,10 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
     return shownRows([row], bundleView)
   }
 
-  /** A list of servers to leave out may be older than the removal of one, which must not prevent a bundle. */
-  async #checkNode(id: number, {isExcluded}: {readonly isExcluded: boolean}): Promise<void> {
+  /** A list of servers may be older than the removal of one, which must not prevent a bundle. */
+  async #warnIfUnknown(id: number): Promise<void> {
     await requireNode(await this.session.reading(), nodeId(id)).catch((thrown: unknown) => {
-      if (!isExcluded || !isError(thrown, 'NOT_FOUND')) throw thrown
+      if (!isError(thrown, 'NOT_FOUND')) throw thrown
       notify(`${this.words.warning}: ${this.words.translate(thrown.said.detail)}`)
     })
   }
