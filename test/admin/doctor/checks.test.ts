@@ -1541,6 +1541,20 @@ test('a router whose certificate has expired is not to be started again', () => 
   ])
 })
 
+test('an undeleted partition is not unknown to the metadata while it waits for its first leader', () => {
+  const subjects = (returning: readonly number[]) => {
+    const snapshot = fixture((cluster) => {
+      const space = cluster.records.get(spaceKey) as Space
+      const deletion = {db_name: 'web', space, aliases: [], changes: [], time_stamp: 1, kept_until: 2, pending: []}
+      cluster.records.set(keys.deletion(space.id, space.version), {...deletion, returning})
+      cluster.records.delete(keys.partition(partitionId(1)))
+    })
+    return findingsOf(checkOf('VC109'), snapshot).map(({subject}) => subjectText(subject))
+  }
+  expect(subjects([1])).toEqual([])
+  expect(subjects([2])).toContain('node 1')
+})
+
 test('records that a change from this machine deleted are brought back by undoing it', () => {
   const deletion = {txn: 'be1b2b0f6157', action: 'meta restore', at: '2026-12-24T12:00:00.000Z'}
   const next = (code: string, change: (cluster: ClusterFixture) => void) => {

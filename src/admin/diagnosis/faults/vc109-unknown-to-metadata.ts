@@ -1,3 +1,4 @@
+import {isDeletion} from '../../../entity/deletion.js'
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {addTo} from '../../../entity/maps.js'
 import {everyPartition} from '../../../entity/partition-change.js'
@@ -40,9 +41,11 @@ export const vc109 = doctorCheck({
     const unknown = new Map<NodeId, PartitionId[]>()
     const spaces = forgottenSpaces(snapshot)
     const explained = new Set([...(olderMetadata(snapshot)?.partitions ?? []), ...spaces.flatMap(partitionIdsOf)])
+    // An undeleted partition gets its record from its first leader.
+    const returning = new Set(metadata.others.flatMap(({value}) => (isDeletion(value) ? (value.returning ?? []) : [])))
     for (const {id, replicas} of unrecordedPartitions(snapshot)) {
       // That is VC153, or the finding about its space.
-      if (explained.has(id)) continue
+      if (explained.has(id) || (returning.has(id) && isListed(id))) continue
       for (const {node} of [...replicas.values()].filter((replica) => isOnServer(replica, snapshot))) {
         addTo(unknown, node, id)
       }
