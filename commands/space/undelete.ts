@@ -1,11 +1,13 @@
 import {endGrace} from '../../src/admin/topics/entities/deleted-spaces.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
+import {notify} from '../../src/cli/output/output.js'
 import {string as word} from '../../src/cli/parameters/args.js'
 import {integer, string} from '../../src/cli/parameters/flags.js'
 
 export default class SpaceUndelete extends RequestCommand<typeof SpaceUndelete> {
   static override summary = 'Bring back a deleted space with its aliases, or a dropped date range.'
-  static override description = 'Works until its grace period ends, which `space list --deleted` shows.'
+  static override description =
+    'Works until its grace period ends, which `space list --deleted` shows. Documents that were written while a range was dropped stay in the next range, so an id can exist twice.'
   static override examples = [
     '<%= config.bin %> space undelete web/images',
     '<%= config.bin %> space undelete web/visits --range 2025-08',
@@ -18,6 +20,11 @@ export default class SpaceUndelete extends RequestCommand<typeof SpaceUndelete> 
   }
 
   async run() {
+    const {say, warning} = this.words
+    if (this.flags.range !== undefined)
+      notify(
+        `${warning}: ${say`documents of its dates that were written while the range was dropped stay in the next range, so an id can exist twice; export and delete them before the undelete, and import them afterwards`}`,
+      )
     return this.askAfterReading(async () => {
       const meta = await this.session.readAnew()
       await this.session.require('undelete')

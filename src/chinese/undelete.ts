@@ -2,8 +2,10 @@
 export const undeleteChinese = {
   'Bring back a deleted space with its aliases, or a dropped date range.':
     '恢复已删除的空间及其别名，或已删除的日期范围。',
-  'Works until its grace period ends, which `space list --deleted` shows.':
-    '在宽限期结束之前有效；`space list --deleted` 显示宽限期。',
+  'Works until its grace period ends, which `space list --deleted` shows. Documents that were written while a range was dropped stay in the next range, so an id can exist twice.':
+    '在宽限期结束之前有效；`space list --deleted` 显示宽限期。范围被删除期间写入的文档仍留在下一个范围，因此同一 id 可能出现两次。',
+  'documents of its dates that were written while the range was dropped stay in the next range, so an id can exist twice; export and delete them before the undelete, and import them afterwards':
+    '该范围被删除期间写入的、属于其日期的文档仍留在下一个范围，因此同一 id 可能出现两次；请在恢复前导出并删除这些文档，恢复后再导入',
   'End the grace period of a deleted space or date range.': '结束已删除空间或日期范围的宽限期。',
   'Its documents cannot be recovered. A space that is not deleted is never touched.':
     '其文档无法再恢复。未删除的空间不受影响。',

@@ -132,6 +132,26 @@ it('a dropped range comes back, with the fields that its space got meanwhile', a
   expect([await shelved(), await rows('space', 'list', '--deleted')]).toEqual([[], []])
 })
 
+it('the undelete of a range warns that an id that was written meanwhile exists twice', async () => {
+  const ranges = ['2020', '2030'].map((year) => ({name: `to${year}`, value: `${year}-01-01`}))
+  const fields = [vector, {name: 'day', type: 'date'}]
+  await create('twins', 1, {fields, partition_rule: {type: 'RANGE', field: 'day', ranges}})
+  const write = () => upsert('twins', [{_id: 'a', day: '2019-05-05', v: [1, 2]}])
+  const ofId = {...at('twins'), document_ids: ['a']}
+  const found = async () => (await cluster.ask<{total: number}>('POST', '/document/query', ofId)).total
+  await write()
+  await change('space', 'ranges', 'drop', 'db/twins', 'to2020')
+  await until('it is gone', async () => (await missing('twins', ['a'])).length === 1)
+  await write()
+  const undeleted = await run('space', 'undelete', 'db/twins', '--range', 'to2020', '--yes')
+  expect(undeleted).toEqual({code: 0, text: expect.stringContaining('an id can exist twice')})
+  await until('both are found', async () => (await found()) === 2)
+  await cluster.ask('POST', '/document/delete', ofId)
+  await write()
+  await until('one is left', async () => (await found()) === 1)
+  await change('space', 'delete', 'db/twins', '--purge')
+})
+
 it('a dropped range does not return beside a newer one with its dates, and keeps its replicas', async () => {
   const ranges = ['2020', '2021', '2030'].map((year) => ({name: `to${year}`, value: `${year}-01-01`}))
   const fields = [vector, {name: 'day', type: 'date'}]
