@@ -3,11 +3,13 @@
  * on. All flips are made on copies of one disk, that of a server with two checkpoints and a log. Each test covers one
  * kind of file.
  */
-import {describe, expect, it} from 'vitest'
+import {describe, expect, it, onTestFinished} from 'vitest'
+import type {OpenReplicaEngine} from '../../src/engine/engine.js'
 import {partitionId} from '../../src/entity/ids.js'
 import {readIdentity, takeIdentity} from '../../src/ps/server/node-identity.js'
 import {encodeDocuments} from '../../src/rpc/document-codec.js'
 import type {PsCaller} from '../../src/rpc/ps-api.js'
+import {inlineEngines} from '../harness/engines.js'
 import {SeededRandom} from '../harness/random.js'
 import {SimDisk} from '../harness/sim-disk.js'
 import {until} from '../harness/until.js'
@@ -165,6 +167,26 @@ describe('a flipped bit', () => {
       await again.stop()
     }
     expect(losses).toBeGreaterThan(10)
+  })
+
+  it('in the log leaves a replica that tells why, and is retried, if it cannot be opened after its salvage', async () => {
+    const disk = await diskOf('kill')
+    const [segment = ''] = (await disk.list(`${root}/raft`)).filter((name) => name.endsWith('.wal'))
+    const path = `${root}/raft/${segment}`
+    disk.damage(path, (bytes) => flippedAt(bytes.lastIndexOf('d25'))(bytes))
+    let isFailing = true
+    const openEngine: OpenReplicaEngine = (...given) =>
+      isFailing ? Promise.reject(new Error('no memory')) : inlineEngines(disk)(...given)
+    const {partitions, partition, stop} = await serverOn(root, disk, {openEngine})
+    onTestFinished(stop)
+    expect(partition).toThrow('partitions salvage 1')
+    await expect(partitions.salvage(partitionId(1), true)).rejects.toThrow('no memory')
+    const reason = expect.stringContaining('no memory')
+    expect(await partitions.unopened()).toMatchObject([{partition_id: 1, reason, needs_restart: false}])
+    isFailing = false
+    partitions.start()
+    await until('it is open', async () => (await partitions.unopened()).length === 0)
+    await until('it has the rest', async () => partition().documents === everyDocument.length - 1)
   })
 
   it('in a checkpoint that another server requests makes the server take a new one, and send that', async () => {
