@@ -9,6 +9,7 @@ import {
 } from '../entity/cluster-config.js'
 import type {NodeId, PartitionId} from '../entity/ids.js'
 import {everyPartition} from '../entity/partition-change.js'
+import {isUnderWay} from '../entity/replica-change.js'
 import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, unchanged} from '../meta/repository.js'
@@ -89,7 +90,7 @@ export class Settings {
       return {transaction, result: {space: found.value, merged}}
     })
     const request = {owner: identityOf(space), config: merged}
-    const {failures} = await this.#onReplicas([space], (partitionId, node) =>
+    const {failures} = await this.#onReplicas(replicasIn([space]), (partitionId, node) =>
       callServer(this.dependencies, node, 'setEngineConfig', {partitionId, ...request}, call),
     )
     return withFailures({...config, id: space.id, db_id: space.db_id}, failures)
@@ -101,7 +102,12 @@ export class Settings {
     if (spaces.length === 0)
       throw new CodedError('INTERNAL_ERROR', 'no space exists for which a resource limit could be set')
     const exhausted = limit.resource_exhausted ?? null
-    const {failures, isAnyDone} = await this.#onReplicas(spaces, (partitionId, node) =>
+    // No space lists a replica that is being added, and it does not read the mark by itself.
+    const {items: changes} = await this.dependencies.repository.replicaChanges(call)
+    const added = changes
+      .filter(({value}) => isUnderWay(value) && spaces.some(({id}) => id === value.space_id))
+      .flatMap(({value: {partition_id: id, add: node}}) => (node === undefined ? [] : {id, node}))
+    const {failures, isAnyDone} = await this.#onReplicas([...replicasIn(spaces), ...added], (partitionId, node) =>
       callServer(this.dependencies, node, 'setResourceLimit', {partitionIds: [partitionId], exhausted}, call),
     )
     const [first] = failures.values()
@@ -122,9 +128,10 @@ export class Settings {
     return (await repository.spacesOf(db.value.id, call)).items.map(({value}) => value)
   }
 
-  /** Includes the partitions that a change is making, because they have read their settings already. */
-  async #onReplicas(spaces: readonly Space[], work: (id: PartitionId, node: NodeId) => Promise<unknown>) {
-    const replicas = everyReplica(spaces.flatMap(everyPartition))
+  async #onReplicas(
+    replicas: ReturnType<typeof replicasIn>,
+    work: (id: PartitionId, node: NodeId) => Promise<unknown>,
+  ) {
     const outcomes = await onEach(replicas, ({id, node}) => work(id, node))
     const failures = new Map<NodeId, CodedError>()
     for (const outcome of outcomes) {
@@ -142,6 +149,11 @@ export class Settings {
     await this.dependencies.repository.store.transact({then: [putRecord(key, value)]}, call)
     return value
   }
+}
+
+/** Includes the partitions that a change is making, because they have read their settings already. */
+function replicasIn(spaces: readonly Space[]) {
+  return everyReplica(spaces.flatMap(everyPartition))
 }
 
 function withFailures<Setting>(setting: Setting, failures: ReadonlyMap<NodeId, CodedError>): Applied<Setting> {

@@ -41,6 +41,8 @@ export interface ReplicaReport {
   readonly membership: Membership
   /** What the leader knows about the other members; empty on other servers. */
   readonly members: readonly MemberReport[]
+  /** Whether an operator has marked the replica as exhausted; servers of earlier versions do not report it. */
+  readonly isMarked?: boolean
 }
 
 export interface MemberReport {

@@ -64,6 +64,26 @@ describe('with three replicas on four servers', () => {
     expect(server(node).partitions).not.toContain(1)
   })
 
+  it('a replica that is being added is told when the mark of resource_limit changes', async () => {
+    const node = await nodeWithoutReplica()
+    const told: unknown[] = []
+    server(node).behaviour.setResourceLimit = async ({partitionIds, exhausted}) => {
+      told.push({partitionIds, exhausted})
+      return {}
+    }
+    const joining = vi.fn(async () => {
+      await until('it is told', async () => told.length > 0)
+      return {}
+    })
+    server(node).behaviour.joinPartition = joining
+    const added = harness.call('POST', '/partitions/change_member', {partition_ids: [1], node_id: node, method: 0})
+    await until('it is being added', async () => joining.mock.calls.length > 0)
+    await harness.call('POST', '/partitions/resource_limit', {resource_exhausted: false})
+    expect(told).toEqual([{partitionIds: [1], exhausted: false}])
+    delete server(node).behaviour.joinPartition
+    expect(await added).toMatchObject({code: 0})
+  })
+
   it.each([
     [
       'of a partition that does not exist',

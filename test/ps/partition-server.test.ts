@@ -470,6 +470,9 @@ describe('a running partition server', () => {
     await call(ps, 'setResourceLimit', {partitionIds: [one], exhausted: true})
     const refused = call(ps, 'upsert', {partitionId: one, documents: encodeDocuments([whole('a', 1)])})
     await expect(refused).rejects.toMatchObject({errorName: 'PARTITION_RESOURCE_EXHAUSTED'})
+    expect(await call(ps, 'replicaReport', {partitionId: one})).toMatchObject({isMarked: true})
+    const absent = call(ps, 'setResourceLimit', {partitionIds: [partitionId(2)], exhausted: true})
+    await expect(absent).rejects.toMatchObject({errorName: 'PARTITION_NOT_EXIST'})
     expect(await call(ps, 'stats', {})).toMatchObject({status: 200, ip: '127.0.0.1', partition_infos: [{pid: 1}]})
   })
 

@@ -105,7 +105,13 @@ export class ReplicaChangeRunner {
     try {
       const space = await dependencies.repository.space(change.db_id, change.space_id, call)
       if (space === null) return await this.#end(change, 'cancelled', call, new CodedError('SPACE_NOT_EXIST'))
-      const next = nextStep(change, await this.#observe(change, space.value, call))
+      const observed = await this.#observe(change, space.value, call)
+      const next = nextStep(change, observed)
+      // The mark of an operator is not in the log, and the new member must have it before it can lead.
+      if (next.step === 'promote' && observed.leader?.isMarked && change.add !== undefined) {
+        const request = {partitionIds: [partition], exhausted: true}
+        await callServer(dependencies, change.add, 'setResourceLimit', request, call, stepTimeoutMs)
+      }
       await this.#act(next, change, space.value, call)
     } catch (thrown) {
       if (this.rounds.signal.aborted) return

@@ -98,7 +98,7 @@ export class Services {
       requestRates: async () => this.#calls.requests.rates.read(),
       setEngineConfig: async (request) => done(replicaFor(partitions, request).settings.configure(request.config)),
       setResourceLimit: async ({partitionIds, exhausted}) => {
-        const named = partitions.opened().filter(({id}) => partitionIds.length === 0 || partitionIds.includes(id))
+        const named = partitionIds.length === 0 ? partitions.opened() : partitionIds.map((id) => partitions.get(id))
         await Promise.all(named.map((partition) => partition.settings.setExhausted(exhausted ?? false)))
         if (exhausted === null) await partitions.maintenance.measure()
         return {}

@@ -285,7 +285,8 @@ export class PartitionReplica {
 
   /** Errors: PARTITION_IS_CLOSED. */
   report(): ReplicaReport {
-    return replicaReport(this.#opened().replica.report(), this.host.config.ps.raft_diff_count)
+    const report = replicaReport(this.#opened().replica.report(), this.host.config.ps.raft_diff_count)
+    return {...report, isMarked: this.settings.isMarked}
   }
 
   /**

@@ -59,6 +59,11 @@ export class ReplicaSettings {
     }
   }
 
+  /** Whether an operator has closed the replica. */
+  get isMarked(): boolean {
+    return this.#stored.exhausted
+  }
+
   get exhausted(): boolean {
     return this.#stored.exhausted || this.#outOfResources
   }

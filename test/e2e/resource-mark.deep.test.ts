@@ -1,0 +1,39 @@
+/** The mark of `POST /partitions/resource_limit` while a replica moves, on real processes. */
+import {afterAll, beforeAll, expect, it} from 'vitest'
+import {TestCluster} from '../harness/cluster.js'
+import {until} from '../harness/until.js'
+
+const at = {db_name: 'db', space_name: 's'}
+const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
+
+let cluster: TestCluster
+beforeAll(async () => {
+  cluster = await TestCluster.start({ps: 2, embedded: true})
+  await cluster.ask('POST', '/dbs/db')
+  await cluster.ask('POST', '/dbs/db/spaces?timeout=30000', {name: 's', partition_num: 1, replica_num: 1, fields})
+})
+afterAll(() => cluster?.stop())
+
+async function leader(): Promise<number> {
+  const [only] = await cluster.ask<{leader_name: number}[]>('GET', '/partitions')
+  return only?.leader_name ?? 0
+}
+
+async function move(): Promise<void> {
+  const from = await leader()
+  await cluster.ask('POST', '/partitions/move_replica?timeout=30000', {partition_ids: [1], from, to: 3 - from})
+  await until('the new replica leads', async () => (await leader()) === 3 - from)
+}
+
+const mark = (resource_exhausted: boolean) =>
+  cluster.ask('POST', '/partitions/resource_limit', {...at, resource_exhausted})
+const write = () => cluster.ask('POST', '/document/upsert', {...at, documents: [{_id: 'a', v: [1, 2]}]})
+
+it('a moved replica refuses documents until the mark is cleared', async () => {
+  await mark(true)
+  await move()
+  expect(JSON.stringify(await write())).toContain('resource exhausted')
+  await mark(false)
+  await move()
+  expect(await write()).toMatchObject({total: 1})
+})
