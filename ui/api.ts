@@ -93,7 +93,7 @@ Object.defineProperty(BigInt.prototype, 'toJSON', {
 /** A bigint if the text is an integer whose digits a number would change. */
 export function exactNumber(text: string): number | bigint {
   const number = Number(text)
-  return /^-?[1-9]\d{15,}$/.test(text) && String(number) !== text ? BigInt(text) : number
+  return /^[+-]?\d{16,}$/.test(text) && String(number) !== text ? BigInt(text) : number
 }
 
 const longInteger = /[[:,\s]-?\d{16,}[\],}\s]/

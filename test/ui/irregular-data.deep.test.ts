@@ -297,4 +297,36 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(await page.getByLabel('请求体').inputValue()).toBe('{"mine": 1}')
     expect(faults).toEqual([])
   })
+
+  test('a filter is applied as it was typed, or says that it is not', async () => {
+    await addSpace('typed', [
+      ...Object.entries({n: 'long', ok: 'bool', day: 'date', meta: 'json'}).map(([name, type]) => ({
+        name,
+        type,
+        index,
+      })),
+      vector('a', 1, 'FLAT'),
+    ])
+    const days = ['2026-01-10', '2026-01-11', '2026-01-11']
+    await upsert(
+      'typed',
+      days.map((day, n) => ({_id: `${n}`, n, day, ok: true, meta: {'a  b': n}, a: [n]})),
+    )
+    const {page, faults} = await open('data/db/typed/documents')
+    await page.getByRole('button', {name: 'Add a filter'}).click()
+    await setFilter(page, 'n', '1,000')
+    await texts(page, '[role=alert]').toEqual([expect.stringContaining('not applied: type a number')])
+    await expectAccessible(page)
+    await setFilter(page, 'ok', 'yes')
+    await texts(page, '[role=alert]').toEqual([expect.stringContaining('not applied: type true or false')])
+    await setFilter(page, 'day', '1768089600')
+    await texts(page, 'tbody th .excerpt').toEqual(['1', '2'])
+    await page.getByLabel('Field', {exact: true}).selectOption({index: 3})
+    await page.getByLabel('Value').fill('2')
+    await texts(page, 'tbody th .excerpt').toEqual(['2'])
+    const sent = page.waitForRequest((request) => /:9007199254740993\b/.test(request.postData() ?? ''))
+    await setFilter(page, 'n', '+9007199254740993')
+    await sent
+    expect(faults).toEqual([])
+  })
 })

@@ -1,4 +1,4 @@
-/** Filters as rows of a form. A row that is not complete has no effect yet. */
+/** Filters as rows of a form. A row without a value has no effect yet. One with a wrong value has none either, and says so. */
 import {exactNumber} from '../api.js'
 import {t} from '../words.js'
 import type {FilterField, ValueKind} from './fields.js'
@@ -60,6 +60,8 @@ function writtenValue(kind: ValueKind | undefined, row: FilterRow): unknown {
   if (kind === undefined || text === '') return null
   if (kind === 'bool') return /^(true|false)$/.test(text) ? text === 'true' : null
   if (kind === 'number') return Number.isFinite(Number(text)) ? exactNumber(text) : null
+  // Seconds since 1970. A year alone goes as a text, which the router refuses.
+  if (kind === 'date' && /^-?\d{5,}$/.test(text)) return exactNumber(text)
   if (!takesList(row)) return text
   return text
     .split(',')
@@ -125,6 +127,7 @@ interface RowProps {
 
 function Row({row, fields, onChange}: RowProps) {
   const kind = fields.find(({name}) => name === row.field)?.kind ?? 'texts'
+  const isWrong = row.value.trim() !== '' && writtenValue(kind, row) === null
   const choose = (name: string) => {
     const field = fields.find((each) => each.name === name)
     if (field !== undefined) onChange(field.kind === kind ? {...row, field: name} : emptyRow(field))
@@ -133,7 +136,9 @@ function Row({row, fields, onChange}: RowProps) {
     <>
       <select aria-label={t('Field')} value={row.field} onChange={({currentTarget: {value}}) => choose(value)}>
         {fields.map(({name}) => (
-          <option key={name}>{name}</option>
+          <option key={name} value={name}>
+            {name}
+          </option>
         ))}
       </select>
       <select
@@ -149,10 +154,19 @@ function Row({row, fields, onChange}: RowProps) {
         aria-label={t('Value')}
         inputMode={kind === 'number' ? 'decimal' : 'text'}
         placeholder={takesList(row) ? t('one or more, with commas') : placeholders[kind]}
-        aria-invalid={row.value.trim() !== '' && writtenValue(kind, row) === null}
+        aria-invalid={isWrong}
         value={row.value}
         onInput={({currentTarget: {value}}) => onChange({...row, value})}
       />
+      {isWrong && (
+        <p class="failure" role="alert">
+          {t(
+            kind === 'bool'
+              ? 'This filter is not applied: type true or false.'
+              : 'This filter is not applied: type a number, such as 1200 or -0.5.',
+          )}
+        </p>
+      )}
     </>
   )
 }
