@@ -74,7 +74,12 @@ export async function ask<T>(
   {body, signal}: {readonly body?: unknown; readonly signal?: AbortSignal | undefined} = {},
 ): Promise<T> {
   const response = await send(path, body === undefined ? null : JSON.stringify(body), signal ?? null)
-  const envelope = parse(await response.text())
+  return dataOf(response, await response.text())
+}
+
+/** Throws a Refusal if the answer with this text is an error. */
+export function dataOf<T>(response: Response, text: string): T {
+  const envelope = parse(text)
   if (envelope.code === 0) return envelope.data as T
   const message = envelope.msg ?? `status ${response.status}`
   const isForAccount = response.status === 401 || envelope.code === authenticationFailed

@@ -329,4 +329,22 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     await sent
     expect(faults).toEqual([])
   })
+
+  test('shows no answer as the JSON of a document or a space that was deleted', async () => {
+    await addSpace('gone', spaces.words.fields)
+    await upsert(
+      'gone',
+      ['x', 'y'].map((_id) => ({_id, text: 'word', a: [1, 2, 3, 4]})),
+    )
+    const {page, faults} = await open('data/db/gone/search')
+    await texts(page, '.hit .name').toEqual(['x', 'y'])
+    await cluster.ask('POST', '/document/delete', {db_name: 'db', space_name: 'gone', document_ids: ['x']})
+    await page.getByRole('button', {name: 'JSON'}).first().click()
+    await page.getByRole('alert').getByText('The document "x" does not exist.').waitFor()
+    await cluster.ask('DELETE', '/dbs/db/spaces/gone')
+    await page.getByRole('button', {name: 'JSON'}).last().click()
+    await texts(page, '[role=alert]').toHaveLength(2)
+    expect(await page.locator('pre').count()).toBe(0)
+    expect(faults).toEqual([])
+  })
 })

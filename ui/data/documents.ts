@@ -1,7 +1,8 @@
 /** Documents through the usual routes of the router. */
 import type {limits} from '../../src/entity/limits.js'
 import type {SpaceInfo} from '../../src/entity/report.js'
-import {ask, send} from '../api.js'
+import {ask, dataOf, send} from '../api.js'
+import {t} from '../words.js'
 import type {Match} from './excerpt.js'
 import {nameOf} from './fields.js'
 import type {Filter} from './filter-editor.js'
@@ -63,7 +64,10 @@ export async function readDocuments(
 /** The answer as the router writes it, so that long integers stay numbers with all their digits. */
 export async function documentJson(space: SpaceInfo, id: string, signal: AbortSignal): Promise<string> {
   const body = JSON.stringify({...spaceIn(space), document_ids: [id], vector_value: true})
-  const answer = await (await send('document/query', body, signal)).text()
+  const response = await send('document/query', body, signal)
+  const answer = await response.text()
+  if (!dataOf<DocPage>(response, answer).documents?.length)
+    throw new Error(t('The document "{id}" does not exist.', {id}))
   return /"documents":\[(\{.*\})\][^\]]*$/s.exec(answer)?.[1] ?? answer
 }
 
