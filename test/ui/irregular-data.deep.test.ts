@@ -347,4 +347,32 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(await page.locator('pre').count()).toBe(0)
     expect(faults).toEqual([])
   })
+
+  test('goes on when the router is back', async () => {
+    await addSpace('back', [vector('a', 1, 'FLAT')])
+    await upsert(
+      'back',
+      Array.from({length: 60}, (_, n) => ({_id: `${n}`, a: [n]})),
+    )
+    const {page, faults} = await open('data/db/back/search?id=1')
+    await page.getByText('12 hits in').waitFor()
+    const failOnce = (verb: string) => page.route(`**/document/${verb}`, (route) => route.abort(), {times: 1})
+    await failOnce('query')
+    await page.getByRole('button', {name: 'Another document'}).click()
+    await page.getByText('the router does not answer').waitFor()
+    await page.getByRole('searchbox').fill('2')
+    await page.keyboard.press('Enter')
+    await page.getByText('12 hits in').waitFor()
+
+    await failOnce('scroll')
+    await page.getByRole('link', {name: 'Documents', exact: true}).click()
+    await page.getByRole('button', {name: 'Try again'}).click()
+    await page.getByText('50 documents shown').waitFor()
+    await failOnce('scroll')
+    await page.getByRole('button', {name: 'Show more'}).click()
+    await page.getByRole('button', {name: 'Try again'}).click()
+    await page.getByText('60 documents shown').waitFor()
+    await texts(page, '[role=alert]').toEqual([])
+    expect(faults).toEqual([])
+  })
 })

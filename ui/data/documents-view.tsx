@@ -35,7 +35,7 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
     try {
       const page = await readPage(space, {filters, cursor: from, limit}, signal)
       setDocuments([...earlier, ...page.documents])
-      setSample((first) => first ?? page.documents)
+      setSample((first) => (first?.length ? first : page.documents))
       setCursor(page.cursor ?? null)
       setFailure(null)
     } catch (thrown) {
@@ -80,7 +80,6 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   return (
     <section class="card">
       {sample !== null && <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />}
-      {failure !== null && <Failure reason={failure} />}
       <p class="fine" aria-live="polite">
         {isReading
           ? t('Reading the documents…')
@@ -92,9 +91,10 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
       {documents !== null && documents.length > 0 && (
         <Table label={t('Documents')} columns={['_id', ...fields]} rows={documents.map(rowOf)} />
       )}
-      {cursor !== null && documents !== null && (
-        <button type="button" onClick={() => readAfter(documents, cursor)}>
-          {t('Show more')}
+      {failure !== null && <Failure reason={failure} />}
+      {(cursor !== null || failure !== null) && (
+        <button type="button" onClick={() => readAfter(cursor === null ? [] : (documents ?? []), cursor)}>
+          {t(failure === null ? 'Show more' : 'Try again')}
         </button>
       )}
       <p class="fine">{t('To change or delete documents, use the command line:')}</p>

@@ -81,7 +81,7 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
   const random = useRandomDocument(
     space,
     named,
-    round,
+    JSON.stringify([round, typed, id]),
     !takesText && field?.model === null && typed === '' && id === '',
   )
   useEffect(() => void scrollTo(0, 0), [id])
@@ -186,14 +186,18 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
   )
 }
 
-/** Goes to the neighbours of a random document when asked to, and by itself where there is nothing else to show. */
-function useRandomDocument(space: SpaceInfo, field: string | null, round: number, isNeeded: boolean) {
+/**
+ * Goes to the neighbours of a random document when asked to, and by itself where there is nothing else to show. A failure
+ * lasts until `searchKey` changes.
+ */
+function useRandomDocument(space: SpaceInfo, field: string | null, searchKey: string, isNeeded: boolean) {
   const [asked, setAsked] = useState(0)
+  useEffect(() => setAsked(0), [searchKey])
   const go = async (how: 'assign' | 'replace', signal: AbortSignal) => {
     const found = await randomDocument(space, signal)
     if (found !== null && !signal.aborted) location[how](searchAddress(space, found._id, field))
   }
-  const first = useLoaded(`${round} ${isNeeded}`, async (signal) => isNeeded && go('replace', signal))
+  const first = useLoaded(`${searchKey} ${isNeeded}`, async (signal) => isNeeded && go('replace', signal))
   const another = useLoaded(`${asked}`, async (signal) => asked > 0 && go('assign', signal))
   return {failure: first.failure ?? another.failure, isLoading: first.isLoading, choose: () => setAsked(asked + 1)}
 }
