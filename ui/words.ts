@@ -78,6 +78,8 @@ const chinese = {
   'no answer': '没有响应',
 
   Spaces: '空间',
+  'If the role of your account is confined, other spaces are hidden from it.':
+    '如果您账号的角色仅限于部分空间，则看不到其他空间。',
   'Try again': '重试',
   'This space has faults, so its counts and its map may lack documents.':
     '此空间有故障，因此计数和地图可能缺少部分文档。',

@@ -204,6 +204,29 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     expect(faults).toEqual([])
   })
 
+  test('tells a role without spaces that others may be hidden', async () => {
+    const privileges = {ResourceCluster: 'ReadOnly', ResourceDB: 'ReadOnly', ResourceSpace: 'ReadOnly'}
+    await cluster.ask('POST', '/roles', {name: 'newcomer', privileges, confined_to: ['later']})
+    await cluster.ask('POST', '/users', {name: 'cy', password: 'his own', role_name: 'newcomer'})
+    const {page, faults} = await visit(browser, url)
+    await page.getByLabel('User').fill('cy')
+    await page.getByLabel('Password').fill('his own')
+    await page.keyboard.press('Enter')
+    expect(await page.locator('.figures b').first().textContent()).toBe('0')
+    await page.getByRole('link', {name: 'Data'}).click()
+    await page.getByText('other spaces are hidden').waitFor()
+    await page.goto(`${url}#/data/db/things`)
+    await page.getByText('There is no space db/things').waitFor()
+    await page.getByText('other spaces are hidden').waitFor()
+    expect(faults).toEqual([])
+  })
+
+  test('shows no space of another database than the address names', async () => {
+    const {page, faults} = await signedIn('data/other')
+    await page.getByText('There is no space other/*').waitFor()
+    expect(faults).toEqual([])
+  })
+
   test.each([
     ['reader', 'ReadOnly', {}, 'lacks the right to write ResourceCluster.'],
     ['tenant', 'WriteRead', {confined_to: ['db/things']}, 'is confined to some spaces'],

@@ -77,7 +77,10 @@ function Health({overview, isOld}: Props) {
         <Reasons reasons={reasons} />
       </div>
       <dl class="figures">
-        <Figure word="Documents" value={docs === null ? '–' : total(number(docs), lacksCounts)} />
+        <Figure
+          word="Documents"
+          value={docs === null && partitions.length > 0 ? '–' : total(number(docs ?? 0), lacksCounts)}
+        />
         <Figure
           word="Partitions"
           value={number(partitions.length)}

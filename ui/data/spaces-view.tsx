@@ -1,5 +1,6 @@
 /** The spaces of the cluster, and the views of the chosen one. */
 import {useEffect, useState} from 'preact/hooks'
+import {accountName} from '../api.js'
 import {Command, Failure, messageOf, Reasons, useLoaded} from '../parts.js'
 import {SearchView} from '../search/search-view.js'
 import {number, t, total, type Word} from '../words.js'
@@ -24,7 +25,9 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
   const {value, failure, isLoading} = useLoaded(JSON.stringify([db, space, view, attempt]), loadSpaces)
   useEffect(() => void scrollTo(0, 0), [db, space])
   const spaces = (value ?? []).toSorted((a, b) => inOrder(titleOf(a), titleOf(b)))
-  const chosen = space === undefined ? spaces[0] : spaces.find((each) => each.db_name === db && nameOf(each) === space)
+  const chosen = spaces.find(
+    (each) => each.db_name === (db ?? each.db_name) && nameOf(each) === (space ?? nameOf(each)),
+  )
   if (chosen === undefined && isLoading) return <p class="waiting">…</p>
   const tryAgain = (
     <button type="button" onClick={() => setAttempt(attempt + 1)}>
@@ -39,18 +42,23 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
       </>
     )
   }
-  if (spaces.length === 0) {
+  const hidden = accountName() !== null && accountName() !== 'root' && (
+    <p class="fine">{t('If the role of your account is confined, other spaces are hidden from it.')}</p>
+  )
+  if (spaces.length === 0 && db === undefined) {
     return (
       <section class="card">
         <p>{t('There are no spaces yet. This makes one with documents from a file:')}</p>
         <Command text="vearchctl documents import FILE --into DB/SPACE --create" />
+        {hidden}
       </section>
     )
   }
   if (chosen === undefined) {
     return (
       <section class="card">
-        <h1>{t('There is no space {name}', {name: `${db}/${space}`})}</h1>
+        <h1>{t('There is no space {name}', {name: `${db}/${space ?? '*'}`})}</h1>
+        {hidden}
         <a href="#/data">{t('Spaces')}</a>
       </section>
     )
