@@ -17,7 +17,7 @@ interface Request {
 
 /** Not every GET reads: `/clean_lock` and `/schedule/clean_task` change the cluster. */
 const readingGet =
-  /^\/((alias|cache|cluster|config|dbs|logs|members|partitions|requests|roles|routers|servers|users)(\/.*)?|openapi\.json)?$/
+  /^\/((alias|cache|cluster|config|dbs|logs|members|partitions|requests|roles|routers|servers|users)(\/.*)?|(backup|restore)\/.*\/progress|schedule\/(fail_server|replica_changes)|openapi\.json)?$/
 const readingPost = /^\/document\/(search|query|count|scroll)$/
 
 function isReading({path, body}: Request): boolean {
@@ -126,7 +126,11 @@ export function RestView() {
             />
           )}
           <p class={isReading(request) ? 'fine' : 'failure'} aria-live="polite">
-            {t('This page sends only requests that read: GET, and POST to /document/search, query, count and scroll.')}
+            {t(
+              path.startsWith('/')
+                ? 'This page sends only requests that read: GET, and POST to /document/search, query, count and scroll.'
+                : 'Begin the path with a slash, as in /dbs.',
+            )}
           </p>
           <CopyButton text={curlCommand(path, body)} label="curl" caption={t('Copy as curl')} />
         </form>

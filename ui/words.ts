@@ -211,6 +211,7 @@ const chinese = {
   Path: '路径',
   Body: '请求体',
   Send: '发送',
+  'Begin the path with a slash, as in /dbs.': '路径请以斜杠开头，例如 /dbs。',
   Answer: '响应',
   'Copy as curl': '复制为 curl',
   'Send a request, or choose an example.': '请发送请求，或选择一个示例。',

@@ -375,4 +375,19 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     await texts(page, '[role=alert]').toEqual([])
     expect(faults).toEqual([])
   })
+
+  test('offers every GET of the router that reads', async () => {
+    const {page, faults} = await open('rest')
+    const description = await fetch(`${cluster.routers[0]?.url}/openapi.json`)
+    const {paths} = (await description.json()) as {paths: Record<string, object>}
+    const refused = []
+    for (const [path] of Object.entries(paths).filter(([, methods]) => 'get' in methods)) {
+      await page.getByLabel('Path').fill(path)
+      if (await page.getByRole('button', {name: 'Send'}).isDisabled()) refused.push(path)
+    }
+    expect(refused).toEqual(['/schedule/clean_task'])
+    await page.getByLabel('Path').fill('dbs')
+    await page.getByText('Begin the path with a slash').waitFor()
+    expect(faults).toEqual([])
+  })
 })
