@@ -390,4 +390,19 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     await page.getByText('Begin the path with a slash').waitFor()
     expect(faults).toEqual([])
   })
+
+  test('long names do not widen a narrow window', async () => {
+    const name = 'w'.repeat(60)
+    await addSpace('wide', [{name, type: 'string', index}, vector('a', 1, 'FLAT')])
+    await upsert('wide', [{_id: 'x', [name]: name, a: [1]}])
+    const {page, faults} = await open('rest')
+    await page.setViewportSize({width: 360, height: 800})
+    for (const [view, last] of Object.entries({search: '.hit dt', map: '.legend li', documents: 'td', schema: 'td'})) {
+      await page.evaluate(`location.hash = '#/data/db/wide/${view}'`)
+      await page.locator(last).first().waitFor()
+      if (view === 'documents') await page.getByRole('button', {name: 'Add a filter'}).click()
+      expect(await page.evaluate('document.documentElement.scrollWidth'), view).toBe(360)
+    }
+    expect(faults).toEqual([])
+  })
 })
