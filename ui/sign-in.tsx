@@ -1,10 +1,12 @@
-import {useState} from 'preact/hooks'
+import {useLayoutEffect, useRef, useState} from 'preact/hooks'
 import {ask, Refusal, signIn, signOut} from './api.js'
 import {Failure} from './parts.js'
 import {t} from './words.js'
 
 export function SignIn({onSignedIn}: {readonly onSignedIn: () => void}) {
   const [failure, setFailure] = useState<unknown>(null)
+  const user = useRef<HTMLInputElement>(null)
+  useLayoutEffect(() => user.current?.select(), [])
   const submit = async (event: SubmitEvent) => {
     event.preventDefault()
     const given = new FormData(event.currentTarget as HTMLFormElement)
@@ -29,7 +31,7 @@ export function SignIn({onSignedIn}: {readonly onSignedIn: () => void}) {
       </p>
       <label>
         {t('User')}
-        <input name="user" required autocomplete="username" defaultValue="root" />
+        <input ref={user} name="user" required autocomplete="username" defaultValue="root" />
       </label>
       <label>
         {t('Password')}

@@ -40,7 +40,8 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
 
   test('asks for an account, and refuses a wrong password', async () => {
     const {page, faults} = await visit(browser, url)
-    await page.getByLabel('User').fill('bo')
+    await page.locator('[name=user]:focus').waitFor()
+    await page.keyboard.type('bo')
     await page.getByLabel('Password').fill('wrong')
     await page.keyboard.press('Enter')
     expect(await page.getByRole('alert').textContent()).toBe('The user name or the password is wrong.')
