@@ -17,6 +17,7 @@ export class Refusal extends Error {
   constructor(
     message: string,
     readonly isForAccount: boolean,
+    readonly status: number,
   ) {
     super(message)
   }
@@ -85,7 +86,7 @@ export function dataOf<T>(response: Response, text: string): T {
   const isForAccount = response.status === 401 || envelope.code === authenticationFailed
   // An account that is known but lacks a privilege stays signed in.
   if (isForAccount && !/privilege/.test(message)) onSignIn()
-  throw new Refusal(message, isForAccount)
+  throw new Refusal(message, isForAccount, response.status)
 }
 
 // JSON.stringify writes a bigint with all its digits. In a browser without `JSON.rawJSON`, it writes a string.

@@ -15,8 +15,8 @@ export function SignIn({onSignedIn}: {readonly onSignedIn: () => void}) {
       await ask('ui/cluster')
       onSignedIn()
     } catch (thrown) {
-      // An account that may not see the cluster may still see documents.
-      if (thrown instanceof Refusal && /privilege/.test(thrown.message)) return onSignedIn()
+      // An account that may not see the cluster may still see documents. Other faults are for the views to show.
+      if (thrown instanceof Refusal && (!thrown.isForAccount || /privilege/.test(thrown.message))) return onSignedIn()
       signOut()
       setFailure(thrown)
     }

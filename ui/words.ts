@@ -14,6 +14,8 @@ const chinese = {
   'This cluster asks for an account. The first one is root, whose password is the signkey of the configuration.':
     '此集群需要账号。最初的账号是 root，其密码是配置中的 signkey。',
   'This was the state at {time}. There is no newer one: {reason}': '以下是 {time} 的状态，没有更新的状态：{reason}',
+  'The router cannot read the metadata. Check that the masters run.':
+    'router 无法读取元数据。请检查 master 是否在运行。',
   'the router does not answer': 'router 没有响应',
 
   'All is well': '一切正常',

@@ -254,4 +254,15 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     await expectAccessible(page)
     expect(faults).toEqual([])
   })
+
+  test('says that the master has died, also to somebody who signs in then', async () => {
+    const {page, faults} = await signedIn('cluster')
+    await page.getByRole('heading', {name: 'Server 3'}).waitFor()
+    await cluster.masters[0]?.process.end('SIGKILL')
+    await page.getByText('Check that the masters run.').waitFor()
+    await page.getByRole('heading', {name: 'The state is not known'}).waitFor()
+    const late = await signedIn('cluster')
+    await late.page.getByText('Check that the masters run.').waitFor()
+    expect([...faults, ...late.faults]).toEqual([])
+  })
 })

@@ -1,5 +1,6 @@
 /** The cluster as it is now: its health, its servers with their replicas, what the doctor found, and what is changing. */
 import type {ClusterOverview, ShownChange, ShownFinding} from '../../src/admin/topics/console/cluster-overview.js'
+import {Refusal} from '../api.js'
 import {Command, Failure, Figure, isAccountRefusal, messageOf, Reasons, usePolled} from '../parts.js'
 import {currentLanguage, number, t, total, type Word} from '../words.js'
 import {ServerOverviews} from './server-overviews.js'
@@ -10,11 +11,15 @@ const overviewEveryMs = 2_000
 export function ClusterView() {
   const {value: overview, failure} = usePolled<ClusterOverview>(`ui/cluster?lang=${currentLanguage()}`, overviewEveryMs)
   const doctor = !isAccountRefusal(failure) && <Command text="vearchctl doctor" />
+  // With any other status, the answer is about the account or comes from a proxy.
+  const lacksMetadata = failure instanceof Refusal && failure.status === 500 && !failure.isForAccount
+  const cause = lacksMetadata && <p>{t('The router cannot read the metadata. Check that the masters run.')}</p>
   if (overview === null) {
     if (failure === null) return <p class="waiting">{t('Looking at the cluster…')}</p>
     return (
       <>
         <Failure reason={failure} />
+        {cause}
         {doctor}
       </>
     )
@@ -28,6 +33,7 @@ export function ClusterView() {
           <p class="failure" role="alert">
             {t('This was the state at {time}. There is no newer one: {reason}', {time, reason: messageOf(failure)})}
           </p>
+          {cause}
           {!overview.isConfined && doctor}
         </div>
       )}

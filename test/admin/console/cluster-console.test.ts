@@ -49,7 +49,7 @@ const request = (async (address: string) => {
   return reply(200, JSON.stringify({code: 0, data}))
 }) as unknown as NodeRequest
 
-async function overviewOf(settings = ''): Promise<ClusterOverview> {
+function consoleOf(settings = '', env = systemEnv(silentLog), store = embedded.store): ClusterConsole {
   const masters = members.map(({name, address}) => `[[masters]]\nname = "${name}"\naddress = "${address}"\n`)
   const loaded = loadConfig(
     `[global]\nname = "vearch"\ndata = ["/d"]\nlog = "/l"\nsignkey = "k"\n${masters.join('')}${settings}`,
@@ -57,8 +57,12 @@ async function overviewOf(settings = ''): Promise<ClusterOverview> {
   )
   const config = requireConfig(loaded)
   const rpc = {call: () => Promise.reject(new Error('there are no partition servers'))}
-  const parts = {config, keys, rpc, request, env: systemEnv(silentLog), store: embedded.store}
-  return JSON.parse(await new ClusterConsole(parts, '/none', loaded).overview('en'))
+  const parts = {config, keys, rpc, request, env, store}
+  return new ClusterConsole(parts, '/none', loaded)
+}
+
+async function overviewOf(settings = ''): Promise<ClusterOverview> {
+  return JSON.parse(await consoleOf(settings).overview('en'))
 }
 
 test('a master or router that does not answer is no longer up, and has a finding with the command to run', async () => {
@@ -77,4 +81,21 @@ test('a master or router that does not answer is no longer up, and has a finding
 test('masters that use HTTPS are shown so', async () => {
   const {masters} = await overviewOf('[tls]\nhttp = true\nca_file = "ca"\ncert_file = "c"\nkey_file = "k"\n')
   expect(masters.map(({address}) => address)).toEqual(['https://10.0.0.1:8817', 'https://10.0.0.2:8817'])
+})
+
+test('the last overview is not shown after a newer one has failed', async () => {
+  const system = systemEnv(silentLog)
+  let nowMs = system.clock.nowMs()
+  const clock = new Proxy(system.clock, {
+    get: (real, name) => (name === 'nowMs' ? () => nowMs : Reflect.get(real, name).bind(real)),
+  })
+  const {proxy: store, revoke: cutOff} = Proxy.revocable(embedded.store, {
+    get: (real, name) => Reflect.get(real, name).bind(real),
+  })
+  const shared = consoleOf('', {...system, clock}, store)
+  const first = await shared.overview('en')
+  cutOff()
+  nowMs += 2_000
+  expect(await shared.overview('en')).toBe(first)
+  await expect.poll(() => shared.overview('en').catch(() => 'failed'), {timeout: 5_000}).toBe('failed')
 })

@@ -81,8 +81,10 @@ export class ClusterConsole implements Console {
       this.#taking = null
     })
     if (taken === null || nowMs >= taken.usableUntilMs) return this.#taking
-    // Whoever asks when the old overview is no longer usable gets the error.
-    this.#taking.catch(() => {})
+    // After a failure the old overview is no longer shown, so whoever asks next gets the error.
+    this.#taking.catch(() => {
+      this.#taken = null
+    })
     return Promise.resolve(taken)
   }
 
