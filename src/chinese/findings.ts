@@ -140,8 +140,10 @@ export const findingsChinese = {
   'node {node} leads {most} {most|partition|partitions}, node {other} leads {least} (pool {pool})':
     '节点 {node} 有 {most} 个主副本，节点 {other} 有 {least} 个（资源池 {pool}）',
   'disk or memory nearly full': '磁盘或内存将满',
-  'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.':
-    '超过 resource_limit_rate 后，分区拒绝写入，直到空间释放。请在达到该限制之前删除数据、移走分区或增加磁盘。每个服务器从自己的配置文件读取该限制；如果它远低于 0.9，可以在那里调高。',
+  'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there. The disk of a master holds the metadata, which no limit protects: free space there, or enlarge the disk.':
+    '超过 resource_limit_rate 后，分区拒绝写入，直到空间释放。请在达到该限制之前删除数据、移走分区或增加磁盘。每个服务器从自己的配置文件读取该限制；如果它远低于 0.9，可以在那里调高。master 的磁盘存放元数据，没有任何上限保护它：请释放该磁盘的空间或扩容。',
+  'the disk that holds its metadata is {used} full; when it is full, this master cannot store changes':
+    '存放其元数据的磁盘已用 {used}；磁盘写满后，此 master 无法保存更改',
   'disk {used} full; at {limit} (resource_limit_rate) its partitions refuse writes':
     '磁盘已用 {used}；达到 {limit}（resource_limit_rate）时其分区拒绝写入',
   'disk {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now[; stuck on it: {stuck|partition|partitions} {stuck}]':

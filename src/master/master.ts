@@ -75,7 +75,7 @@ export interface MasterSettings {
     GlobalConfig,
     'name' | 'signkey' | 'second_signkey' | 'skip_auth' | 'limited_db_num' | 'limited_replica_num' | 'auto_recover_ps'
   > &
-    Partial<Pick<GlobalConfig, 'auto_balance' | 'auto_balance_time' | 'backup_endpoints'>>
+    Partial<Pick<GlobalConfig, 'auto_balance' | 'auto_balance_time' | 'backup_endpoints' | 'data' | 'self_manage_etcd'>>
   readonly ps: Pick<PsConfig, 'replica_anti_affinity_strategy' | 'replica_auto_recover_time' | 'delete_grace_time'>
 }
 

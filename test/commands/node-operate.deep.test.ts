@@ -22,6 +22,12 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
+test('a master reports the disk that holds its metadata', async () => {
+  const disk = await cluster.ask<{total_in_bytes: number; used_in_bytes: number}>('GET', '/members/disk')
+  expect(disk.used_in_bytes).toBeGreaterThan(0)
+  expect(disk.total_in_bytes).toBeGreaterThanOrEqual(disk.used_in_bytes)
+})
+
 describe('node logs', () => {
   test('shows the lines that match its filters', async () => {
     const {code, body} = await json('node', 'logs', '1', '2', '--grep', 'step=heartbeat')

@@ -48,12 +48,13 @@ export async function masterReport(
       return {data: []}
     }
     const askStats = () => get('/members/stats').catch(() => null)
-    const [{data, aheadMs}, members, stats, pinged] = await Promise.all([
+    const [{data, aheadMs}, members, stats, pinged, disk] = await Promise.all([
       // The clocks are compared at once, because the other answers may take until their timeout.
       get('/').then(({data, clockMs}) => ({data, aheadMs: clockMs == null ? null : clockMs - clock.wallMs()})),
       get('/members').catch(unlessRefused),
       askStats(),
       get('/servers/unreached').catch(() => null),
+      get('/members/disk').catch(() => null),
     ])
     if (!isObject(data) || typeof data.name !== 'string')
       return unanswered('impostor', 'the server at this address is not a master', source)
@@ -63,7 +64,8 @@ export async function masterReport(
     const report = {...routerReportIn(data), members: membersIn(members.data), ...store, aheadMs}
     const unreached = unreachedIn(pinged?.data)
     const faults = {...(data.cut_off === true && {isCutOff: true}), ...(unreached.length > 0 && {unreached})}
-    return answered({...report, ...faults}, source)
+    const {total_in_bytes: total, used_in_bytes: used} = Object(disk?.data)
+    return answered({...report, ...faults, ...(total > 0 && {diskShare: Number(used) / Number(total)})}, source)
   } catch (thrown) {
     return failed(thrown, source)
   }

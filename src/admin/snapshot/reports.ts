@@ -59,6 +59,8 @@ export interface MasterReport extends RouterReport {
   readonly memberErrors: readonly ReportedMemberErrors[]
   /** The most that a defragmentation would free on one member. Absent in bundles of earlier versions. */
   readonly unusedStoreBytes?: number
+  /** The used share of the disk that holds its metadata. Absent with an external etcd, and if the master does not tell. */
+  readonly diskShare?: number
   /**
    * How far the master's wall clock was ahead of this machine's when the answer came, in milliseconds; null if unknown.
    */

@@ -222,7 +222,13 @@ const indexStatus: ErrorStatus = (error) => (lacksSpace(error) ? 400 : statusByC
 const newAliasStatus: ErrorStatus = (error) => (error.errorName === 'DB_NOT_EXIST' ? 422 : 500)
 const movedAliasStatus: ErrorStatus = (error) => (lacksSpace(error) ? 404 : 500)
 
-function clusterRoutes({dependencies, servers, failServers, members, reconciler}: Master): RouteSpec[] {
+function clusterRoutes({dependencies, servers, failServers, members, reconciler, options}: Master): RouteSpec[] {
+  const metadataDisk: Handler = async () => {
+    const {data, self_manage_etcd} = options.config.global
+    if (self_manage_etcd || data?.[0] === undefined) return {}
+    const {totalBytes, freeBytes} = await options.disk.space(data[0])
+    return {total_in_bytes: totalBytes, used_in_bytes: totalBytes - freeBytes}
+  }
   const cleanTask: Handler = async (_, context) => {
     await reconciler.round(context)
     return 'clean task success!'
@@ -251,6 +257,7 @@ function clusterRoutes({dependencies, servers, failServers, members, reconciler}
     withoutBody('POST', '/clean_lock', 500, cleanLock),
     user('GET', '/members', 400, (_, context) => members.list(context)),
     user('GET', '/members/stats', 400, (_, context) => members.stats(context)),
+    user('GET', '/members/disk', 500, metadataDisk),
   ]
 }
 

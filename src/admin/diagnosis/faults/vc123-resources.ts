@@ -1,6 +1,7 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import {percent, texts} from '../../messages/message.js'
+import {masterUrlOf} from '../../snapshot/answer.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
@@ -10,8 +11,9 @@ import {
   isLimitLow,
   type ResourceUse,
   refusingServers,
+  warnBefore,
 } from '../../snapshot/states/conditions.js'
-import {degradation, doctorCheck, evidence, ofNode, ofPartition, recordEvidence} from '../finding.js'
+import {degradation, doctorCheck, evidence, ofMaster, ofNode, ofPartition, recordEvidence} from '../finding.js'
 import {Candidates} from '../placement/candidates.js'
 import {neededRestart} from '../remedies/server-commands.js'
 
@@ -26,6 +28,7 @@ const say = texts({
     'memory {used} full, above the limit of {limit} (resource_limit_rate); no partition refuses writes for it now',
   'VC123.memoryRefusing':
     'memory {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes',
+  'VC123.master': 'the disk that holds its metadata is {used} full; when it is full, this master cannot store changes',
   'VC123.closed': 'it refuses writes: its leader, node {leader}, is out of disk space or memory',
   'VC123.diskClosed':
     'it refuses writes: the disk of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
@@ -45,7 +48,7 @@ export const vc123 = doctorCheck({
   severity: 'warning',
   title: 'disk or memory nearly full',
   explanation:
-    'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there.',
+    'Above resource_limit_rate, partitions refuse writes until space is freed. Delete data, move partitions away or add disks before that limit is reached. A server takes the limit from its own configuration file; one that is far below 0.9 can be raised there. The disk of a master holds the metadata, which no limit protects: free space there, or enlarge the disk.',
   needs: ['metadata', 'nodes'],
   isInHealth: true,
   restsOnAnswers: true,
@@ -68,6 +71,17 @@ export const vc123 = doctorCheck({
         next: isLimitLow(use)
           ? raisedLimit(node, snapshot)
           : ((isOver ? unblocking(use, snapshot) : null) ?? usageOf(node, resource)),
+      }
+    }
+    for (const answer of snapshot.masters) {
+      const share = (answer.answered && answer.value.diskShare) || 0
+      // A limit that was lowered for partitions says nothing about the metadata.
+      if (isLimitLow({share}) || share < snapshot.settings.resourceLimitRate - warnBefore) continue
+      yield {
+        subject: ofMaster(masterUrlOf(answer)),
+        message: say('VC123.master', {used: percent(share)}),
+        evidence: [evidence(answer.source, {diskShare: share})],
+        next: 'vearchctl doctor explain VC123',
       }
     }
     for (const {id, record} of snapshot.partitions.values()) {

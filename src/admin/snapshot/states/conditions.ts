@@ -126,7 +126,7 @@ export interface ResourceUse {
 }
 
 /** A resource is reported from this far below the limit. */
-const warnBefore = 0.1
+export const warnBefore = 0.1
 
 /** The servers whose disk or memory is nearly or completely full. */
 export function fullResources({nodes, settings}: Pick<ClusterSnapshot, 'nodes' | 'settings'>): ResourceUse[] {
