@@ -37,6 +37,8 @@ export const etcdSecurityChinese = {
   'versions differ, and nodes of an earlier one may not reach etcd any more':
     '版本不一致，旧版本的节点可能无法再访问 etcd',
   'etcd asks for no login, because of skip_auth or an empty signkey': '由于 skip_auth 或 signkey 为空，etcd 不要求登录',
+  '{}; etcd now asks for no login: finish with the same command, or close it again with vearchctl master etcd secure':
+    '{0}；etcd 现在不要求登录：请再次运行同一命令以完成，或用 vearchctl master etcd secure 重新开启保护',
   'etcd member {} does not respond': 'etcd 成员 {0} 没有响应',
   'etcd member {} does not answer with {}//, and was taken back': 'etcd 成员 {0} 没有通过 {1}// 响应，已撤回更改',
   'its master needs this version, [tls], and a certificate for its address; its log has the reason':

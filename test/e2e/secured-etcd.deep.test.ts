@@ -129,6 +129,8 @@ describe('the etcd of three masters with [tls]', () => {
 
   it('is reported while it is open, and closed by one command without a stop', async () => {
     const secure = async (...flags: string[]) => (await run('master', 'etcd', 'secure', '--yes', ...flags)).body
+    const cutShort = await secure('--undo', '--timeout', '2s')
+    expect(cutShort.error?.message).toContain('etcd now asks for no login')
     expect(await secure('--undo')).toMatchObject({data: Array(3).fill({login: false, tls: false})})
     expect(await read('http')).toEqual(['ok', 'ok', 'ok'])
     // A master that starts leaves an existing etcd as it is.

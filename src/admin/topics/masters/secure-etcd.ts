@@ -5,7 +5,7 @@
  * the progress is in etcd's membership, and the same command continues after an interruption.
  */
 import {sentence} from '../../../entity/sentence.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
 import type {EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
 import {etcdAccounts} from '../../../node/metadata-login.js'
 import {vc128} from '../../diagnosis/faults/vc128-versions.js'
@@ -62,12 +62,15 @@ export async function prepareSecuring(session: Session, isOn: boolean): Promise<
   return {
     plan: proposal(action, steps, {needs: ['secureEtcd'], objections: isMixed ? [{guard: 'versions', reason}] : []}),
     apply: async (writer) => {
+      // A member that is down is noticed while the login is still on.
+      if (switching[0] !== undefined) await requireMembers(etcd, members, switching[0], session.signal)
       // In this order, the signkey is never sent without encryption.
       if (changesLogin && !isOn) await writer.request({action, request: 'AuthDisable'}, () => etcd.dropLogin(call))
       for (const member of switching) {
         const request = `MemberUpdate ${member.name} ${scheme}`
         await requireMembers(etcd, members, member, session.signal)
-        await writer.request({action, request}, () => switchMember(session, etcd, member, scheme))
+          .then(() => writer.request({action, request}, () => switchMember(session, etcd, member, scheme)))
+          .catch((thrown: unknown) => Promise.reject(isOn ? thrown : leftOpen(thrown, session)))
       }
       if (changesLogin && isOn)
         await writer.request({action, request: 'AuthEnable'}, () => etcd.requireLogin(etcdAccounts(config), call))
@@ -78,6 +81,13 @@ export async function prepareSecuring(session: Session, isOn: boolean): Promise<
       return {rows, source: null, warnings}
     },
   }
+}
+
+/** The error of an `--undo` that has failed after the login was turned off. */
+function leftOpen(thrown: unknown, {signal}: Session): CodedError {
+  const {errorName, said} = toCodedError(signal.reason ?? thrown)
+  const detail = sentence`${said.detail}; etcd now asks for no login: finish with the same command, or close it again with vearchctl master etcd secure`
+  return new CodedError(errorName, detail, {outcome: 'unknown', hint: said.hint ?? 'vearchctl master etcd status'})
 }
 
 /** A member announces its client URLs when it has started and joined the others. */
