@@ -35,8 +35,8 @@ export const routineChinese = {
   '{} runs without systemd or --detach, so nothing may start it again':
     '{0} 既不由 systemd 管理，也未使用 --detach，可能不会被再次启动',
   'the restart is unfinished, and no further process is stopped': '重启尚未完成，不会再停止其他进程',
-  'the restart is unfinished, and {} may still be running: let it end before you continue, or two processes may be down at once':
-    '重启尚未完成，{0} 可能仍在运行：请等它结束后再继续，否则可能有两个进程同时停止',
+  'the restart is unfinished, and {} was stopped, but its work on other machines may still be running: let that end before you continue, or two processes may be down at once':
+    '重启尚未完成，{0} 已被终止，但它在其他机器上的操作可能仍在进行：请等其结束后再继续，否则可能有两个进程同时停止',
   '--exec needs a command': '--exec 需要一条命令',
   'to continue, run the same command on any machine; to give up: vearchctl tasks cancel restart':
     '要继续，请在任意机器上运行同一命令；要放弃：vearchctl tasks cancel restart',

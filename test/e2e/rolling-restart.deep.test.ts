@@ -1,4 +1,5 @@
 /** What `node restart --all` says and refuses. `production.deep.test.ts` restarts a whole cluster. */
+import {spawnSync} from 'node:child_process'
 import {readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
@@ -39,10 +40,14 @@ describe('a rolling restart', {timeout: 300_000}, () => {
     expect(await tasks()).toEqual([])
   })
 
-  test('says that the command of the operator may outlive a timeout', async () => {
+  test('ends the command of the operator and its children at a timeout', async () => {
     expect((await runJson(restart('--yes', '--exec', ' '))).body.error?.message).toBe('--exec needs a command')
-    const {body} = await runJson(restart('--yes', '--force=quorum', '--timeout', '8s', '--exec', 'exec sleep 60'))
-    expect(body.error?.message).toContain('exec sleep 60 may still be running')
+    const pidFile = join(cluster.directory, 'child.pid')
+    const script = `sh -c 'trap "" TERM; echo $$ > ${pidFile}; exec sleep 60 >/dev/null 2>&1'; true`
+    const {body} = await runJson(restart('--yes', '--force=quorum', '--timeout', '8s', '--exec', script))
+    const pid = (await readFile(pidFile, 'utf8')).trim()
+    expect(spawnSync('ps', ['-o', 'stat=', '-p', pid], {encoding: 'utf8'}).stdout).toMatch(/^(Z|$)/)
+    expect(body.error?.message).toContain('was stopped, but its work on other machines may still be running')
     expect((await runCli(['tasks', 'cancel', 'restart', '--yes', '--conf', cluster.conf])).code).toBe(0)
   })
 

@@ -112,7 +112,7 @@ class ClusterRestart {
   #open: {readonly at: number; readonly paused: readonly PartitionId[]}[] | null = null
   #turnSinceMs: number
   #said = ''
-  /** The `--exec` command until it ends. A timeout kills only its shell, not the children or what they do on other machines. */
+  /** The `--exec` command until it ends. A timeout ends its processes here, but not what they do on other machines. */
   #running: string | null = null
 
   constructor(
@@ -151,7 +151,7 @@ class ClusterRestart {
       : [
           this.#running === null
             ? sentence`the restart is unfinished, and no further process is stopped`
-            : sentence`the restart is unfinished, and ${this.#running} may still be running: let it end before you continue, or two processes may be down at once`,
+            : sentence`the restart is unfinished, and ${this.#running} was stopped, but its work on other machines may still be running: let that end before you continue, or two processes may be down at once`,
           sentence`to continue, run the same command on any machine; to give up: vearchctl tasks cancel restart`,
         ]
     throw new CodedError(errorName, detail, {outcome: 'unknown', hint})
