@@ -48,3 +48,12 @@ test('of too many lines the newest of all files are kept, and the files that los
   const {lines, cut} = await readLogPart(systemDisk, own, null, all)
   expect([lines.length, lines[0]?.event, cut]).toEqual([10_000, 'newest', ['PS.log']])
 })
+
+test('readLogPart leaves out the files and lines of other processes', async () => {
+  const shared = await mkdtemp(join(directory, 'shared-'))
+  await writeFile(join(shared, 'PS-ROUTER.INFO.log'), line('other roles'))
+  await writeFile(join(shared, 'PS.DEBUG.log'), line('earlier'))
+  await writeFile(join(shared, 'PS.INFO.log'), line('own', {writer: 'ps:1'}) + line('other', {writer: 'ps:2'}))
+  const {lines} = await readLogPart(systemDisk, shared, null, all, {stem: 'PS', writer: 'ps:1'})
+  expect(lines.map(({event}) => event).sort()).toEqual(['earlier', 'own'])
+})

@@ -16,6 +16,8 @@ export interface LogFileOptions {
   readonly directory: string
   /** The roles in upper case, joined by `-`: `ALL`, `MASTER-PS`. */
   readonly stem: string
+  /** Is written into every line, because processes with the same roles and directory share a file. */
+  readonly writer?: string | undefined
   readonly level: 'TRACE' | 'DEBUG' | 'INFO' | 'WARN' | 'ERROR' | 'PANIC' | 'FATAL'
   /** The number of rotated files that are kept beside the current one. */
   readonly files: number
@@ -45,7 +47,7 @@ export function openLog(options: LogFileOptions): OpenLog {
   const logger = pino(
     {
       level,
-      base: null,
+      base: {writer: options.writer},
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: {level: (label) => ({level: label})},
     },

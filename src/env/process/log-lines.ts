@@ -28,6 +28,9 @@ export interface LogFilter {
 /** The number of bytes already read, by file. */
 export type LogPosition = Readonly<Record<string, number>>
 
+/** What tells the lines of one process from those of others in its directory; see `LogFileOptions`. */
+export type OwnLines = {readonly stem: string; readonly writer: string | undefined}
+
 export interface LogPart {
   /** The lines of one file after the other, each file in its own order. */
   readonly lines: readonly LogLine[]
@@ -45,26 +48,32 @@ const readBytesMax = 4 * 1024 * 1024
 const linesMax = 10_000
 const newline = 0x0a
 
-/** Reads the new lines, or all if `position` is null. A file that is shorter than before counts as new. */
+/**
+ * Reads the new lines, or all if `position` is null. A file that is shorter than before counts as new. `own` leaves out what other
+ * processes have written; lines without a writer are kept.
+ */
 export async function readLogPart(
   disk: Disk,
   directory: string,
   position: LogPosition | null,
   filter: LogFilter,
+  own?: OwnLines,
 ): Promise<LogPart> {
   const lines: LogLine[] = []
   const read: Record<string, number> = {}
   const cut = new Set<string>()
   let strange = 0
   for (const file of (await disk.list(directory)).filter((name) => name.endsWith('.log'))) {
+    if (own !== undefined && !file.startsWith(`${own.stem}.`)) continue
     const piece = await endOf(disk, join(directory, file), position?.[file] ?? 0)
     if (piece === null) continue
     read[file] = piece.endsAt
     if (piece.isCut) cut.add(file)
     for (const text of piece.text.split('\n').filter((each) => each !== '')) {
       const line = lineIn(file, text)
+      const isOwn = own?.writer === undefined || (line?.fields.writer ?? own.writer) === own.writer
       if (line === null) strange++
-      else if (matchesLogFilter(line, filter)) lines.push(line)
+      else if (isOwn && matchesLogFilter(line, filter)) lines.push(line)
     }
   }
   if (lines.length <= linesMax) return {lines, position: read, strange, cut: [...cut]}

@@ -5,7 +5,7 @@ import type {Disk} from '../disk.js'
 import {writePrivately} from '../files/private-file.js'
 import type {LogLevel} from '../log.js'
 import {askToStop} from './directory-lock.js'
-import {type LogFilter, type LogPart, type LogPosition, readLogPart} from './log-lines.js'
+import {type LogFilter, type LogPart, type LogPosition, type OwnLines, readLogPart} from './log-lines.js'
 import {type ProfileKind, profileText} from './profile.js'
 
 export interface ProcessFacts {
@@ -37,6 +37,7 @@ export interface OwnProcessParts {
   readonly startedWith: StartedWith | null
   readonly log: {readonly path: string; level: LogLevel}
   readonly logDirectory: string
+  readonly ownLines?: OwnLines
   readonly disk: Disk
   readonly clock: Clock
 }
@@ -58,7 +59,7 @@ export class OwnProcess {
   }
 
   logPart(position: LogPosition | null, filter: LogFilter): Promise<LogPart> {
-    return readLogPart(this.parts.disk, this.parts.logDirectory, position, filter)
+    return readLogPart(this.parts.disk, this.parts.logDirectory, position, filter, this.parts.ownLines)
   }
 
   /** Writes a profile beside the log, readable only by its owner. */

@@ -98,7 +98,11 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
   ])
   const {log: directory, level, log_file_num: files, log_file_size: sizeMiB} = config.global
   await env.disk.makeDirectory(directory).catch(async (thrown) => Promise.reject((await foreignFile(thrown)) ?? thrown))
-  const log = openLog({directory, stem: logStem(roles), level, files, sizeMiB, toConsole: request.logsToConsole})
+  // These differ between the processes of a machine, and stay the same over a restart.
+  const names = {ps: config.ps.rpc_port, router: config.router.port, master: request.masterName}
+  const role = (['ps', 'router', 'master'] as const).find((one) => roles.includes(one) && names[one] !== null)
+  const ownLines = {stem: logStem(roles), writer: role && `${role}:${names[role]}`}
+  const log = openLog({directory, ...ownLines, level, files, sizeMiB, toConsole: request.logsToConsole})
   try {
     const failpoints = failpointsFrom(request.environment, {...env, log})
     const node = await startNode({
@@ -115,6 +119,7 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
         startedWith: request.startedWith,
         log,
         logDirectory: directory,
+        ownLines,
         disk: env.disk,
         clock: env.clock,
       }),
