@@ -109,6 +109,8 @@ export const commandsChinese = {
   'the past does not change, so leave out --at': '过去的状态不会改变，请去掉 --at',
   '--{} has no effect on this output': '--{0} 对此输出不起作用',
   'process {} is one of --processes, and cannot be started alone': '进程 {0} 属于 --processes，无法单独启动',
+  'vearchctl node restart --all, or if the cluster is not healthy: {}':
+    'vearchctl node restart --all；若集群不健康：{0}',
   'process {} cannot be restarted: {}': '无法重启进程 {0}：{1}',
   'this command starts only the partition server again; stop the process and start all of its roles':
     '此命令只会重新启动分区服务器；请停止该进程，再启动它的所有角色',

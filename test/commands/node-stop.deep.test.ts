@@ -2,6 +2,7 @@
  * `node stop` on the machine of the server: it must not stop the server of a directory that was copied, nor other roles
  * in the same process.
  */
+import {execSync} from 'node:child_process'
 import {cp, mkdtemp, rename, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
@@ -51,10 +52,22 @@ describe('several servers of one command', () => {
     expect([code, stderr]).toEqual([6, expect.stringContaining('--force=quorum')])
   })
 
+  test('node logs leaves out the other processes that use the same directory', async () => {
+    const {stdout} = await run('node', 'logs', '1', '-n', '10000', '--columns', 'file')
+    expect([stdout.includes('ALL.'), stdout.includes('PS.')]).toEqual([true, false])
+  })
+
   test('node restart refuses one of several processes, which it cannot start alone', async () => {
     await startServers('--processes')
     const {code, stderr} = await run('node', 'restart', '5', '-y')
     expect([code, stderr]).toEqual([6, expect.stringContaining('node restart --all')])
+    // The other advice needs no healthy cluster.
+    const [kill = '', pid] = /ps -o args= .* kill -9 (\d+)/.exec(stderr) ?? []
+    execSync(kill)
+    await until('the server runs in a new process', async () => {
+      const shown = await run('node', 'log-level', '5', '--columns', 'pid')
+      return shown.code === 0 && !shown.stdout.includes(`${pid}`)
+    })
   })
 })
 

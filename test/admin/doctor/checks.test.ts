@@ -789,6 +789,13 @@ const rows: readonly Row[] = [
     nothing,
   ],
   [
+    'a nearly full disk under a master',
+    'VC123',
+    (cluster) => (cluster.masters = [fromMaster('http://m1:8817', {diskShare: 0.82})]),
+    ['master http://m1:8817'],
+    ['a disk that is half full', (cluster) => (cluster.masters = [fromMaster('http://m1:8817', {diskShare: 0.5})])],
+  ],
+  [
     'a partition that refuses writes',
     'VC123',
     (cluster) => cluster.editPartition(1, {resourceExhausted: true}),
@@ -1572,17 +1579,20 @@ test('records that a change from this machine deleted are brought back by undoin
 })
 
 test('a server that shares its configuration file with another one on its machine is restarted by its id', () => {
-  const nextBeside = (ip: string, command = 'vearchctl node start ps') => {
+  const nextBeside = (ip: string, command = 'vearchctl node start ps', process = {}) => {
     const snapshot = fixture((cluster) => {
       cluster.changeInfo(3, 1, {error: 'the process may have 9 files open and has 9; LimitNOFILE=65536'})
       const record = {ip: '10.0.0.3', rpc_port: 8081, data: ['/data'], conf: '/etc/ps.toml', command, sinceMs: nowMs}
-      cluster.records.set(keys.startedServer(nodeId(3)), record)
+      cluster.records.set(keys.startedServer(nodeId(3)), {...record, ...process})
       cluster.records.set(keys.startedServer(nodeId(2)), {...record, ip, rpc_port: 8082})
     })
     return findingsOf(checkOf('VC139'), snapshot).map((found) => found.next)
   }
   expect(nextBeside('10.0.0.3')).toEqual(['ulimit -n 65536; vearchctl node restart 3  # on 10.0.0.3'])
-  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2').join()).toContain('node restart --all')
+  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2').join()).toContain('node restart 3')
+  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2', {pid: 77})).toEqual([
+    "ps -o args= -p 77 | grep -q 'node start' && prlimit --nofile=65536 --pid $(ps -o ppid= -p 77) && kill -9 77  # on 10.0.0.3",
+  ])
   expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 1').join()).toContain('node restart 3')
   expect(nextBeside('10.0.0.2')).toEqual(['ulimit -n 65536; vearchctl node restart /etc/ps.toml  # on 10.0.0.3'])
 })

@@ -7,6 +7,7 @@ import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {absenceOf, endedWithoutLog, lastKnown, successorAtAddress} from '../../snapshot/states/node-state.js'
 import {
   endAndStartAgain,
+  killCommand,
   on,
   type ProcessPlace,
   portHolder,
@@ -47,18 +48,16 @@ export function restartCommand(
   {metadata}: Pick<ClusterSnapshot, 'metadata'>,
   {isForced = false}: {readonly isForced?: boolean} = {},
 ): string {
-  const [{conf = 'FILE', unit, command: started}, {machine}] = startOf(id, metadata)
+  const [{conf = 'FILE', unit, command: started, pid}, {machine}] = startOf(id, metadata)
+  if (unit !== undefined) return on(machine, `systemctl restart ${unit}`)
+  // One of several processes cannot be started alone, but the process that started them replaces one that is killed.
+  if (startsSeveral(started) && pid !== undefined) return on(machine, killCommand(pid))
   // The file would restart every server of the machine that was started with it.
   const isShared = [...metadata.startedServers].some(
     ([other, {value}]) => other !== id && value.conf === conf && value.ip === machine,
   )
-  // One of several processes cannot be started alone.
-  const shared = startsSeveral(started) ? '--all' : id
-  const command =
-    unit === undefined
-      ? `vearchctl node restart ${isShared ? shared : shellWord(conf)}${isForced ? ' --force=quorum' : ''}`
-      : `systemctl restart ${unit}`
-  return on(machine, command)
+  const name = isShared || startsSeveral(started) ? id : shellWord(conf)
+  return on(machine, `vearchctl node restart ${name}${isForced ? ' --force=quorum' : ''}`)
 }
 
 /** As `restartCommand`, and forced if anything speaks against stopping the server. */
@@ -76,7 +75,10 @@ const openFilesMin = 65_536
 export function raisedFileLimit(id: NodeId, limit: number, snapshot: ClusterSnapshot): string {
   const restart = neededRestart(id, snapshot)
   const files = Math.max(openFilesMin, 2 * limit)
-  const {unit} = snapshot.metadata.startedServers.get(id)?.value ?? {}
+  const [{unit, command, pid}, {machine}] = startOf(id, snapshot.metadata)
+  // One of several processes inherits the limit from its parent.
+  if (unit === undefined && startsSeveral(command) && pid !== undefined)
+    return on(machine, killCommand(pid, `prlimit --nofile=${files} --pid $(ps -o ppid= -p ${pid})`))
   // A shell that may not have as many may still have more than before, and the server takes what it gets.
   if (unit === undefined) return `ulimit -n ${files}; ${restart}`
   const [place, user] = unit.startsWith('--user ') ? ['~/.config/systemd/user', ' --user'] : ['/etc/systemd/system', '']

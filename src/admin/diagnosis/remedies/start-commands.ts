@@ -62,10 +62,14 @@ export function endAndStartAgain(started: Started, place: ProcessPlace): string 
   if (unit !== undefined) return on(place.machine, `systemctl restart ${unit}`)
   if (place.port !== undefined) return on(place.machine, `fuser -k ${place.port}/tcp; ${place.usual}`)
   if (pid === undefined) return startAgain(started, place)
-  // Another program may have the id since, and the port.
-  const kill = `ps -o args= -p ${pid} | grep -q 'node start' && kill -9 ${pid}`
+  const kill = killCommand(pid)
   // The process that started several of them starts this one again.
   return on(place.machine, startsSeveral(command) ? kill : `${kill}; ${commandLine(command, place.usual)}`)
+}
+
+/** Checks the process first, because another program may have the id since. `first` is a command that must succeed before. */
+export function killCommand(pid: number, ...first: readonly string[]): string {
+  return [`ps -o args= -p ${pid} | grep -q 'node start'`, ...first, `kill -9 ${pid}`].join(' && ')
 }
 
 /** Shows the program that listens at a port of a process which has ended. */

@@ -15,7 +15,7 @@ import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, configError, misuse, refused} from '../../../errors/coded-error.js'
 import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
-import {startsSeveral} from '../../diagnosis/remedies/start-commands.js'
+import {killCommand, startsSeveral} from '../../diagnosis/remedies/start-commands.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {overrule, type Proposal, proposal} from '../../session/changes/proposal.js'
@@ -137,17 +137,20 @@ async function placesOfFile(session: Session, conf: string, snapshot: ClusterSna
 async function restartOf(session: Session, place: StartPlace, snapshot: ClusterSnapshot): Promise<Restart> {
   const {conf, directory, words} = place
   const running = await runningNode(session, directory, snapshot)
+  // Its command line would start all of the processes, and fail at the ports of those that still run.
+  if (startsSeveral(words.map(shellWord).join(' '))) {
+    const detail = sentence`process ${running.pid} is one of --processes, and cannot be started alone`
+    throw refused(
+      detail,
+      sentence`vearchctl node restart --all, or if the cluster is not healthy: ${killCommand(running.pid)}`,
+    )
+  }
   const shared = running.plan.objections.find(({guard}) => guard === 'roles')
   if (shared !== undefined) {
     throw refused(
       sentence`process ${running.pid} cannot be restarted: ${shared.reason}`,
       sentence`this command starts only the partition server again; stop the process and start all of its roles`,
     )
-  }
-  // Its command line would start all of the processes, and fail at the ports of those that still run.
-  if (startsSeveral(words.map(shellWord).join(' '))) {
-    const detail = sentence`process ${running.pid} is one of --processes, and cannot be started alone`
-    throw refused(detail, 'vearchctl node restart --all')
   }
   const [node, ...others] = running.nodes
   const server = node === undefined ? undefined : snapshot.metadata.servers.get(node)?.value
