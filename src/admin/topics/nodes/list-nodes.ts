@@ -17,14 +17,11 @@ export type NodeRole = (typeof nodeRoles)[number]
 export const nodeStates = ['up', 'damaged', 'silent', 'impostor', 'failed', 'frozen', 'ghost', 'known'] as const
 export type NodeState = (typeof nodeStates)[number]
 
-export interface NodeRow {
+export interface NodeRow extends Pick<NodeLine, 'address' | 'zone' | 'version' | 'failedAt'> {
   /** A partition server's node id, a master's name, or a router's address. */
   readonly id: string
   readonly role: NodeRole
-  readonly address: string | null
   readonly state: NodeState
-  readonly zone: string | null
-  readonly version: string | null
   /** The numbers of partitions that the node holds and leads; null for a master or a router. */
   readonly partitions: number | null
   readonly leaders: number | null
@@ -32,8 +29,6 @@ export interface NodeRow {
   /** A cordoned node gets no new replicas. */
   readonly cordoned: boolean
   readonly lease: string | null
-  /** The time of the failure in ISO 8601. */
-  readonly failedAt: string | null
   /** Since when a server is down, whether it failed or was stopped, in ISO 8601; null if it is up, or if unknown. */
   readonly downSince: string | null
   readonly modRevision: number | null

@@ -6,33 +6,10 @@ import {getOrMake} from '../../../entity/maps.js'
 import type {Server} from '../../../entity/server.js'
 import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
-import {absenceOf, emptyNodeState, type LiveNodeState, lastKnown, nodeState} from '../../snapshot/states/node-state.js'
+import {absenceOf, emptyNodeState, lastKnown, nodeState} from '../../snapshot/states/node-state.js'
 import {lags, presentLeader} from '../../snapshot/states/partition-health.js'
 
-export interface NodeLine {
-  readonly id: NodeId
-  readonly role: 'ps'
-  /** Null if no record has the address. */
-  readonly address: string | null
-  /** `frozen`: its lease ended, and it accepts connections and does not answer. */
-  readonly state: LiveNodeState | 'frozen'
-  /** In seconds; null if there is no lease or its state is unknown. */
-  readonly leaseTtl: number | null
-  /** The time of the failure in ISO 8601; null if the node has not failed. */
-  readonly failedAt: string | null
-  readonly version: string | null
-  readonly zone: string | null
-  readonly rack: string | null
-  readonly pool: string | null
-  readonly partitions: number
-  readonly leaders: number
-  /** This and the following fields are null if the node did not answer. */
-  readonly docs: number | null
-  readonly memoryPercent: number | null
-  readonly diskPercent: number | null
-  /** The lag of the node's replica that is furthest behind. */
-  readonly lag: number | null
-}
+export type NodeLine = Readonly<ReturnType<typeof nodeLine>>
 
 interface Tally {
   partitions: number
@@ -66,7 +43,7 @@ function tallyOf(snapshot: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
   return tallies
 }
 
-function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapshot): NodeLine {
+function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapshot) {
   const {servers, failServers, cordons} = snapshot.metadata
   const live = servers.get(id)
   const failed = failServers.get(id)
@@ -76,10 +53,15 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
   const state = tally === undefined ? emptyNodeState(id, snapshot) : nodeState(id, snapshot)
   return {
     id,
-    role: 'ps',
+    role: 'ps' as const,
+    /** Null if no record has the address. */
     address: hostPort(server?.ip, server?.rpc_port) ?? cordons.get(id)?.value.address ?? null,
-    state: (state === 'failed' || state === 'ghost') && absenceOf(id, snapshot) === 'stuck' ? 'frozen' : state,
+    /** `frozen`: its lease ended, and it accepts connections and does not answer. */
+    state:
+      (state === 'failed' || state === 'ghost') && absenceOf(id, snapshot) === 'stuck' ? ('frozen' as const) : state,
+    /** In seconds; null if there is no lease or its state is unknown. */
     leaseTtl: lease === null || !snapshot.leases.answered ? null : (snapshot.leases.value.get(lease) ?? null),
+    /** The time of the failure in ISO 8601; null if the node has not failed. */
     failedAt: live === undefined && failed !== undefined ? plausibleTime(failed.value.time_stamp) : null,
     version: server?.version?.build_version || null,
     zone: server?.host_zone || null,
@@ -87,9 +69,11 @@ function nodeLine(id: NodeId, tally: Tally | undefined, snapshot: ClusterSnapsho
     pool: server?.resource_name || null,
     partitions: tally?.partitions ?? 0,
     leaders: tally?.leaders ?? 0,
+    /** This and the following fields are null if the node did not answer. */
     docs: report === null ? null : report.partitions.reduce((sum, {doc_num}) => sum + doc_num, 0),
     memoryPercent: report?.stats?.mem.used_percent ?? null,
     diskPercent: report?.stats?.fs.used_percent ?? null,
+    /** The lag of the node's replica that is furthest behind. */
     lag: tally?.lag ?? null,
   }
 }

@@ -1,18 +1,10 @@
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {unknownNode} from '../../session/node-calls.js'
 import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
-import {type RateFigures, rateFigures} from '../requests/rate-figures.js'
+import {rateFigures} from '../requests/rate-figures.js'
 import {type NodeLine, nodeLines} from './node-line.js'
 
-export interface NodeStats
-  extends Pick<NodeLine, 'id' | 'address' | 'partitions' | 'leaders' | 'docs' | 'lag'>,
-    RateFigures {
-  readonly memoryBytes: number
-  readonly memoryPercent: number
-  readonly diskFreeBytes: number
-  readonly diskPercent: number
-  readonly cpuPercent: number
-}
+export type NodeStats = Readonly<NonNullable<ReturnType<typeof statsOf>>>
 
 /**
  * The statistics of the nodes in `ids`, or of all if it is empty. A node without statistics is a warning. Errors:
@@ -33,7 +25,7 @@ export function nodeStats(snapshot: ClusterSnapshot, ids: readonly number[]): {r
   return {rows, warnings}
 }
 
-function statsOf(snapshot: ClusterSnapshot, {id, address, partitions, leaders, docs, lag}: NodeLine): NodeStats | null {
+function statsOf(snapshot: ClusterSnapshot, {id, address, partitions, leaders, docs, lag}: NodeLine) {
   const stats = nodeReport(snapshot, id)?.stats ?? null
   if (stats === null) return null
   const {mem, fs, cpu} = stats

@@ -1,34 +1,15 @@
 /** `partitions list --live`: one row for each partition that any source names, with what the servers report of it. */
-import type {NodeId} from '../../../entity/ids.js'
 import {slotsIn} from '../../../entity/partition-change.js'
 import type {PartitionInfo} from '../../../entity/report.js'
-import type {Message} from '../../messages/message.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, originOf, unreachableWarnings} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {docsOf, intendedReplicas, type ObservedPartition, sizeOf} from '../../snapshot/observed-partition.js'
 import {lags, partitionHealth, presentLeader} from '../../snapshot/states/partition-health.js'
-import {matchesPartitionFilter, namesOf, type PartitionFilter, type PartitionRow} from './partition-row.js'
+import {matchesPartitionFilter, namesOf, type PartitionFilter} from './partition-row.js'
 
-export interface PartitionLine
-  extends Pick<PartitionRow, 'id' | 'db' | 'space' | 'slots' | 'leader' | 'replicas' | 'state'> {
-  readonly reason: Message | null
-  readonly writable: boolean | null
-  /** This and the following fields are null if no server that knows them answered. */
-  readonly docs: number | null
-  readonly bytes: number | null
-  readonly index: 'UNINDEXED' | 'BUILDING' | 'READY' | 'FAILED' | null
-  /** The lag of the replica that is furthest behind. */
-  readonly lag: number | null
-  readonly term: number | null
-  readonly commit: number | null
-  readonly applied: number | null
-  readonly unreachable: readonly NodeId[]
-  readonly path: string | null
-  /** Of the partition's own record. */
-  readonly modRevision: number | null
-}
+export type PartitionLine = Readonly<ReturnType<typeof partitionLine>>
 
 export async function listLive(session: Session, filter: PartitionFilter): Promise<Listing<PartitionLine>> {
   const snapshot = await collectSnapshot(session, {canUseRemembered: true})
@@ -45,7 +26,7 @@ export function partitionLines(snapshot: ClusterSnapshot): PartitionLine[] {
     .map((observed) => partitionLine(observed, snapshot))
 }
 
-function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): PartitionLine {
+function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot) {
   const {listing, record, raft} = observed
   const {state, reason, writable} = partitionHealth(observed, snapshot)
   const leader = presentLeader(observed, snapshot)
@@ -60,20 +41,23 @@ function partitionLine(observed: ObservedPartition, snapshot: ClusterSnapshot): 
     state,
     reason,
     writable,
+    /** This and the following fields are null if no server that knows them answered. */
     docs: docsOf(observed),
     bytes: sizeOf(observed),
     index: ofLeader === null ? null : indexOf(ofLeader),
+    /** The lag of the replica that is furthest behind. */
     lag: behind.length === 0 ? null : Math.max(...behind),
     term: raft?.term ?? record?.value.term ?? null,
     commit: raft === null ? null : Number(raft.status.Commit),
     applied: raft === null ? null : Number(raft.status.Applied),
     unreachable: ofLeader?.unreachable ?? [],
     path: ofLeader?.path ?? null,
+    /** Of the partition's own record. */
     modRevision: record?.modRevision ?? null,
   }
 }
 
-function indexOf({index_status, index_build_state = {}}: PartitionInfo): PartitionLine['index'] {
+function indexOf({index_status, index_build_state = {}}: PartitionInfo): 'UNINDEXED' | 'BUILDING' | 'READY' | 'FAILED' {
   const states = Object.values(index_build_state)
   if (states.includes('FAILED')) return 'FAILED'
   if (states.includes('BUILDING') || index_status === 1) return 'BUILDING'

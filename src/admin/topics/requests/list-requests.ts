@@ -5,20 +5,7 @@ import {objectsIn} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {askMasters, unheardWarnings} from './ask-masters.js'
 
-export interface ListedRequest extends ServedBy, Pick<RequestRecord, 'id' | 'ms' | 'route' | 'phases'> {
-  /** The time at which it began, in ISO 8601. */
-  readonly since: string
-  /** `DB/SPACE`; null if the request named none that exists, or has not come so far. */
-  readonly space: string | null
-  readonly partition: number | null
-  readonly client: string | null
-  readonly user: string | null
-  /** The request of a router that a partition server's call belongs to. */
-  readonly partOf: string | null
-  /** The `X-Request-Id` that the client got. */
-  readonly requestId: string | null
-  readonly error: string | null
-}
+export type ListedRequest = Readonly<ReturnType<typeof requestsIn>[number]>
 
 /** The longest first. Errors: those of `askMasters`. */
 export async function listRunning(session: Session): Promise<Listing<ListedRequest>> {
@@ -36,12 +23,14 @@ async function listed(session: Session, path: string, rank: (row: ListedRequest)
   return {rows, source: `master ${master}`, warnings: unheardWarnings(data)}
 }
 
-export function requestsIn(data: unknown): ListedRequest[] {
+export function requestsIn(data: unknown) {
   return (objectsIn(data, 'requests') as unknown as readonly (RequestRecord & ServedBy)[]).map((request) => ({
     id: request.id,
+    /** The time at which it began, in ISO 8601. */
     since: request.since,
     ms: request.ms,
     route: request.route,
+    /** `DB/SPACE`; null if the request named none that exists, or has not come so far. */
     space: request.space_name === undefined ? null : `${request.db_name ?? `#${request.db_id}`}/${request.space_name}`,
     partition: request.partition_id ?? null,
     client: request.client ?? null,
@@ -49,7 +38,9 @@ export function requestsIn(data: unknown): ListedRequest[] {
     role: request.role,
     node: request.node,
     phases: request.phases,
+    /** The request of a router that a partition server's call belongs to. */
     partOf: request.part_of ?? null,
+    /** The `X-Request-Id` that the client got. */
     requestId: request.request_id ?? null,
     error: request.error ?? null,
   }))

@@ -8,23 +8,18 @@ import {namesMasters} from '../../snapshot/collect-snapshot.js'
 import {askMasters, unheardWarnings} from './ask-masters.js'
 
 /** All are null if the process did not tell, and the percentiles also if it had no requests. */
-export interface RateFigures {
-  readonly requestsPerSecond: number | null
-  readonly p50Ms: number | null
-  readonly p99Ms: number | null
-  /** The requests of the last minute that were answered with an error. */
-  readonly errors: number | null
-}
+export type RateFigures = Readonly<ReturnType<typeof rateFigures>>
 
 export interface RouterFigures extends RateFigures {
   readonly address: string
 }
 
-export function rateFigures(rates: Partial<RequestRates> | undefined): RateFigures {
+export function rateFigures(rates: Partial<RequestRates> | undefined) {
   return {
     requestsPerSecond: rates?.per_second ?? null,
     p50Ms: rates?.p50_ms ?? null,
     p99Ms: rates?.p99_ms ?? null,
+    /** The requests of the last minute that were answered with an error. */
     errors: rates?.errors ?? null,
   }
 }
