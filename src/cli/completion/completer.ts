@@ -105,7 +105,8 @@ function parameterCandidates(
 ): Iterable<Candidate> {
   const given = command.id === '' ? line : line.slice(command.id.split(':').length)
   const flags = Object.values(command.flags)
-  const words = positionals(given, flags)
+  // The words on the line that do not belong to a flag.
+  const words = given.filter((word, at) => !word.startsWith('-') && flagAwaiting(given[at - 1], flags) === undefined)
   const valuesOf = (parameter: ManifestParameter, isFlag: boolean, text: string): Iterable<Candidate> => {
     if (parameter.options !== undefined) return parameter.options.map((value) => ({value, description: ''}))
     const kind = valueKind({command: command.id, name: parameter.name, isFlag})
@@ -135,11 +136,6 @@ function flagCandidates(flags: readonly ManifestFlag[], given: readonly string[]
 
 function flagAwaiting(word: string | undefined, flags: readonly ManifestFlag[]): ManifestFlag | undefined {
   return flags.find((flag) => flag.type === 'option' && word !== undefined && isName(flag, word))
-}
-
-/** The words on the line that do not belong to a flag. */
-function positionals(words: readonly string[], flags: readonly ManifestFlag[]): string[] {
-  return words.filter((word, at) => !word.startsWith('-') && flagAwaiting(words[at - 1], flags) === undefined)
 }
 
 function isName({name, char}: ManifestFlag, word: string): boolean {

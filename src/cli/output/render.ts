@@ -35,9 +35,8 @@ export async function render<Row>(rows: readonly Row[], view: View<Row>, options
       )
     }
     case 'csv':
-      return delimited(rows, view, options, csvLine)
     case 'tsv':
-      return delimited(rows, view, options, tsvLine)
+      return delimited(rows, view, options)
     default: {
       const {tableLines, nothing} = await import('./table.js')
       const columns = chosenColumns(rows, view, options)
@@ -56,12 +55,8 @@ function chosenColumns<Row>(rows: readonly Row[], view: View<Row>, options: Rend
   return Object.entries(view.columns).filter(([, {wide}]) => wide !== true || format !== 'table')
 }
 
-function delimited<Row>(
-  rows: readonly Row[],
-  view: View<Row>,
-  options: RenderOptions,
-  line: (texts: readonly string[]) => string,
-): string {
+function delimited<Row>(rows: readonly Row[], view: View<Row>, options: RenderOptions): string {
+  const line = (texts: readonly string[]) => delimitedLine(texts, options)
   const columns = chosenColumns(rows, view, options)
   const cell = (value: unknown) => {
     const text = cellText(value, '')
@@ -94,12 +89,9 @@ export function inertLines(text: string): string {
   return text.split('\n').map(inert).join('\n')
 }
 
-function csvLine(texts: readonly string[]): string {
+function delimitedLine(texts: readonly string[], {format}: RenderOptions): string {
+  if (format === 'tsv') return texts.map((text) => text.replaceAll('\t', ' ')).join('\t')
   return texts.map((text) => (/[",\n\r]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text)).join(',')
-}
-
-function tsvLine(texts: readonly string[]): string {
-  return texts.map((text) => text.replaceAll('\t', ' ')).join('\t')
 }
 
 function lines(all: readonly string[]): string {

@@ -45,7 +45,7 @@ const panes = {
   nodes: {view: nodeView, rowsOf: busyNodes},
   partitions: {view: partitionView, rowsOf: busyPartitions},
   routers: {view: routerFiguresView, rowsOf: (_: ClusterSnapshot, routers: readonly RouterFigures[]) => routers},
-  masters: {view: masterView, rowsOf: masterLines},
+  masters: {view: masterView, rowsOf: (of: ClusterSnapshot) => processLines(of).filter(({role}) => role === 'master')},
 }
 
 /** All rows of a pane, unsorted. The routers are not part of a snapshot. */
@@ -67,8 +67,4 @@ function busyPartitions(snapshot: ClusterSnapshot): (PartitionLine & RateFigures
     const observed = snapshot.partitions.get(line.id)
     return {...line, ...rateFigures((observed && requestsOf(observed)) ?? undefined)}
   })
-}
-
-function masterLines(snapshot: ClusterSnapshot): ProcessLine[] {
-  return processLines(snapshot).filter(({role}) => role === 'master')
 }

@@ -1,6 +1,5 @@
-import type {NodeId} from '../../../entity/ids.js'
 import {texts} from '../../messages/message.js'
-import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
+import {nodeReport} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, isChanging} from '../../snapshot/observed-partition.js'
 import {presentHolders} from '../../snapshot/replica-facts.js'
 import {doctorCheck, evidence, ofPartition, recordEvidence} from '../finding.js'
@@ -36,7 +35,8 @@ export const vc110 = doctorCheck({
       const isLast = safe.length === 0
       for (const {node, onDisk, info, source} of holders) {
         if (owners.includes(node) || isChanging(observed, node)) continue
-        const isKept = keepsUnlisted(snapshot, node)
+        // A server that answers for itself is one of this program, which quarantines what an original Vearch server deletes.
+        const isKept = nodeReport(snapshot, node)?.identity != null
         yield {
           severity: isKept && !isLast ? 'warning' : 'critical',
           subject: ofPartition(id),
@@ -56,8 +56,3 @@ export const vc110 = doctorCheck({
     }
   },
 })
-
-/** A server that answers for itself is one of this program, which quarantines what an original Vearch server deletes. */
-function keepsUnlisted(snapshot: ClusterSnapshot, node: NodeId): boolean {
-  return nodeReport(snapshot, node)?.identity != null
-}

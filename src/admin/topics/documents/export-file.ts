@@ -76,9 +76,10 @@ export async function exportFile(session: Session, opened: OpenSpace, options: E
   for (const each of [path, vectorsPath]) if (each !== null) await requireNewFile(env.disk, each)
   const fields = exportedFields(schema, options.fields)
   const separate = vectorsPath === null ? null : {path: vectorsPath, field: onlyVectorField(fields)}
-  const columns = [
-    {name: '_id', type: 'text' as const},
-    ...fields.filter((each) => each !== separate?.field).map(columnOf),
+  const inFile = fields.filter((each) => each !== separate?.field)
+  const columns: EncodedColumn[] = [
+    {name: '_id', type: 'text'},
+    ...inFile.map(({name, type}) => ({name, type: columnTypes[type] ?? 'text'})),
   ]
   const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
   const digest = createHash('sha256')
@@ -273,10 +274,6 @@ const columnTypes: Readonly<Record<number, EncodedColumn['type']>> = {
   [FieldType.vector]: 'vector',
   [FieldType.bool]: 'bool',
   [FieldType.json]: 'json',
-}
-
-function columnOf({name, type}: DocumentField): EncodedColumn {
-  return {name, type: columnTypes[type] ?? 'text'}
 }
 
 /** An export may have been killed between the renames of its two files. */
