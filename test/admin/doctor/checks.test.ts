@@ -1579,8 +1579,9 @@ test('records that a change from this machine deleted are brought back by undoin
 })
 
 test('a server that shares its configuration file with another one on its machine is restarted by its id', () => {
-  const nextBeside = (ip: string, command = 'vearchctl node start ps', process = {}) => {
+  const nextBeside = (ip: string, command = 'vearchctl node start ps', process = {}, server = {}) => {
     const snapshot = fixture((cluster) => {
+      cluster.edit(keys.server(nodeId(3)), server)
       cluster.changeInfo(3, 1, {error: 'the process may have 9 files open and has 9; LimitNOFILE=65536'})
       const record = {ip: '10.0.0.3', rpc_port: 8081, data: ['/data'], conf: '/etc/ps.toml', command, sinceMs: nowMs}
       cluster.records.set(keys.startedServer(nodeId(3)), {...record, ...process})
@@ -1589,9 +1590,13 @@ test('a server that shares its configuration file with another one on its machin
     return findingsOf(checkOf('VC139'), snapshot).map((found) => found.next)
   }
   expect(nextBeside('10.0.0.3')).toEqual(['ulimit -n 65536; vearchctl node restart 3  # on 10.0.0.3'])
-  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2').join()).toContain('node restart 3')
+  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2').join()).toContain('node restart --all')
   expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2', {pid: 77})).toEqual([
     "ps -o args= -p 77 | grep -q 'node start' && prlimit --nofile=65536 --pid $(ps -o ppid= -p 77) && kill -9 77  # on 10.0.0.3",
+  ])
+  const deleted = {deleted_file: '/data/raft/log_id.txt'}
+  expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 2', {pid: 77}, deleted)).toEqual([
+    'ulimit -n 65536; vearchctl node restart --all  # on 10.0.0.3',
   ])
   expect(nextBeside('10.0.0.3', 'vearchctl node start ps --processes 1').join()).toContain('node restart 3')
   expect(nextBeside('10.0.0.2')).toEqual(['ulimit -n 65536; vearchctl node restart /etc/ps.toml  # on 10.0.0.3'])

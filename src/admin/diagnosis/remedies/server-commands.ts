@@ -45,19 +45,26 @@ export function startCommand(
 /** The command that restarts a server that runs. `isForced` is for one without which partitions lose their majority meanwhile. */
 export function restartCommand(
   id: NodeId,
-  {metadata}: Pick<ClusterSnapshot, 'metadata'>,
+  snapshot: ClusterSnapshot,
   {isForced = false}: {readonly isForced?: boolean} = {},
 ): string {
+  const {metadata} = snapshot
   const [{conf = 'FILE', unit, command: started, pid}, {machine}] = startOf(id, metadata)
   if (unit !== undefined) return on(machine, `systemctl restart ${unit}`)
   // One of several processes cannot be started alone, but the process that started them replaces one that is killed.
-  if (startsSeveral(started) && pid !== undefined) return on(machine, killCommand(pid))
+  if (startsSeveral(started))
+    return on(machine, pid && mayKill(id, snapshot, isForced) ? killCommand(pid) : 'vearchctl node restart --all')
   // The file would restart every server of the machine that was started with it.
   const isShared = [...metadata.startedServers].some(
     ([other, {value}]) => other !== id && value.conf === conf && value.ip === machine,
   )
-  const name = isShared || startsSeveral(started) ? id : shellWord(conf)
-  return on(machine, `vearchctl node restart ${name}${isForced ? ' --force=quorum' : ''}`)
+  return on(machine, `vearchctl node restart ${isShared ? id : shellWord(conf)}${isForced ? ' --force=quorum' : ''}`)
+}
+
+/** A kill passes no guard, so it is advised only if `node restart`, perhaps with `--force=quorum`, would have no objection. */
+export function mayKill(id: NodeId, snapshot: ClusterSnapshot, isForced: boolean): boolean {
+  if (snapshot.metadata.servers.get(id)?.value.deleted_file !== undefined) return false
+  return stopObjections(snapshot, [id]).every(({guard}) => isForced && guard === 'quorum')
 }
 
 /** As `restartCommand`, and forced if anything speaks against stopping the server. */
@@ -77,7 +84,7 @@ export function raisedFileLimit(id: NodeId, limit: number, snapshot: ClusterSnap
   const files = Math.max(openFilesMin, 2 * limit)
   const [{unit, command, pid}, {machine}] = startOf(id, snapshot.metadata)
   // One of several processes inherits the limit from its parent.
-  if (unit === undefined && startsSeveral(command) && pid !== undefined)
+  if (unit === undefined && startsSeveral(command) && pid && mayKill(id, snapshot, true))
     return on(machine, killCommand(pid, `prlimit --nofile=${files} --pid $(ps -o ppid= -p ${pid})`))
   // A shell that may not have as many may still have more than before, and the server takes what it gets.
   if (unit === undefined) return `ulimit -n ${files}; ${restart}`

@@ -14,7 +14,7 @@ import {assertOwnData} from '../../../env/process/data-owner.js'
 import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, configError, misuse, refused} from '../../../errors/coded-error.js'
-import {restartCommand} from '../../diagnosis/remedies/server-commands.js'
+import {mayKill, restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {killCommand, startsSeveral} from '../../diagnosis/remedies/start-commands.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -140,9 +140,10 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
   // Its command line would start all of the processes, and fail at the ports of those that still run.
   if (startsSeveral(words.map(shellWord).join(' '))) {
     const detail = sentence`process ${running.pid} is one of --processes, and cannot be started alone`
+    const either = sentence`vearchctl node restart --all, or if the cluster is not healthy: ${killCommand(running.pid)}`
     throw refused(
       detail,
-      sentence`vearchctl node restart --all, or if the cluster is not healthy: ${killCommand(running.pid)}`,
+      running.nodes.every((id) => mayKill(id, snapshot, true)) ? either : 'vearchctl node restart --all',
     )
   }
   const shared = running.plan.objections.find(({guard}) => guard === 'roles')
