@@ -104,6 +104,7 @@ export class App {
     this.server = tls === undefined ? createServer() : tlsServer(tls)
     this.server.requestTimeout = receiveTimeoutMs
     this.server.keepAliveTimeout = keepAliveMs
+    this.server.on('listening', () => this.stalls.watch()).on('close', () => this.stalls.stop())
     this.server.on('timeout', (socket) => this.#closeIfIdle(socket))
     this.server.on('request', (request, response) => this.#routes.lookup(request, response))
   }
@@ -185,7 +186,6 @@ export async function closeApp(app: App): Promise<void> {
   const timer = app.options.clock.after(closeGraceMs, () => app.server.closeAllConnections())
   await new Promise((resolve) => app.server.close(resolve))
   timer.cancel()
-  app.stalls.stop()
 }
 
 /** Node does not emit `close` for the response to a pipelined request if the connection closes before its turn. */

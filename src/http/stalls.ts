@@ -18,8 +18,16 @@ export class Stalls {
   #endedAtMs = -Infinity
   #timer: Timer | undefined
 
-  constructor(private readonly clock: Clock) {
-    this.#tick()
+  constructor(private readonly clock: Clock) {}
+
+  /** Looks at the time until `stop`, so that a pause between requests is not taken for a stall. */
+  watch(): void {
+    this.wasRecent()
+    this.#timer = this.clock.after(tickMs, () => this.watch())
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
   }
 
   /** Whether a stall has ended within the last `backlogMs`. */
@@ -36,14 +44,5 @@ export class Stalls {
     await nextTurn(this.clock)
     await nextTurn(this.clock)
     if (!socket.readable) throw paramFault(400, 'the client gave up while the server was stalled')
-  }
-
-  stop(): void {
-    this.#timer?.cancel()
-  }
-
-  #tick(): void {
-    this.wasRecent()
-    this.#timer = this.clock.after(tickMs, () => this.#tick())
   }
 }

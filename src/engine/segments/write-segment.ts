@@ -45,15 +45,16 @@ interface Source extends DocumentRows {
 const copiedBytesMax = 256 * 1024
 const rowsBetweenPauses = 8_192
 
-export const writeSegment: Task<SegmentInput & FilePlace, Pick<MergedOrder, 'newRows'> & {readonly file: FileSummary}> =
-  {
-    name: 'writeSegment',
-    run: (input, thread) =>
-      withSources(input, thread, async (sources) => {
-        const {origins, newRows} = await orderOf(input, sources, thread.pause)
-        return {file: await write(input, sources, origins, thread), newRows}
-      }),
-  }
+type PlacedInput = SegmentInput & FilePlace
+
+export const writeSegment: Task<PlacedInput, Pick<MergedOrder, 'newRows'> & {readonly file: FileSummary}> = {
+  name: 'writeSegment',
+  run: (input, thread) =>
+    withSources(input, thread, async (sources) => {
+      const {origins, newRows} = await orderOf(input, sources, thread.pause)
+      return {file: await write(input, sources, origins, thread), newRows}
+    }),
+}
 
 /** Tells beforehand which rows `writeSegment` writes. */
 export const orderRows: Task<SegmentInput, MergedOrder> = {
@@ -97,7 +98,7 @@ function vectorSection({name, since}: VectorField): string {
 }
 
 function write(
-  input: SegmentInput & FilePlace,
+  input: PlacedInput,
   sources: readonly Source[],
   origins: RowOrigins,
   thread: TaskThread,
