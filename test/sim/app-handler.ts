@@ -7,8 +7,9 @@ import type {HttpReply, HttpRequest} from './http-handler.js'
 export function serveWithApp(app: App, request: HttpRequest, callerGone: AbortSignal): Promise<HttpReply> {
   const {method, url, authorization, remoteAddress} = request
   const bytes = Buffer.from(request.body)
+  const socket = {remoteAddress, readable: !callerGone.aborted}
   const incoming = {
-    ...{method, url, socket: {remoteAddress}, complete: true, readableLength: bytes.length, read: () => bytes},
+    ...{method, url, socket, complete: true, readableLength: bytes.length, read: () => bytes},
     headers: {authorization, 'content-length': String(bytes.length)},
   }
   return new Promise((resolve) => {
@@ -24,6 +25,7 @@ export function serveWithApp(app: App, request: HttpRequest, callerGone: AbortSi
       },
     })
     const close = () => {
+      socket.readable = false
       response.emit('close')
       response.removeAllListeners()
     }

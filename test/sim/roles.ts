@@ -60,6 +60,9 @@ export class Role {
   async start(): Promise<void> {
     await this.lifecycle.start(new AbortController().signal)
     const app = this.parts.config.global.skip_auth ? null : (this.createApp?.() ?? null)
+    // It never listens.
+    app?.stalls.watch()
+    this.#stopping.signal.addEventListener('abort', () => app?.stalls.stop())
     this.httpHandler = new HttpHandler(this.routes, this.parts.env.clock, app)
     const {restarts, store, keys, env} = this.parts
     if (restarts === null) return
