@@ -106,7 +106,9 @@ test('entries that were truncated end the log, and a new backup is made', async 
   cluster.servers[0]?.process.start()
   await cluster.whenReady()
   await writeAndCheckpoint()
-  const at = Math.floor(Date.now() / 1_000)
+  // On a fast machine, the present second may still be the last one of the old log.
+  const at = Math.floor(Date.now() / 1_000) + 1
+  await until('that second has begun', () => Date.now() >= at * 1_000)
   const before = backups()
   await schedule()
   await until('there is a new backup', async () => backups() > before)
