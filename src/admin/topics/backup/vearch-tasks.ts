@@ -5,10 +5,9 @@
 import {type BackupName, versionPrefix} from '../../../backup/backup-layout.js'
 import type {ObjectStore} from '../../../backup/object-calls.js'
 import {readVearchBackup, type VearchBackup} from '../../../backup/vearch-backup.js'
-import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
-import {objectsAmong} from '../../session/loose-json.js'
+import {objectsIn} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {replicasIn} from '../../snapshot/master-answers.js'
 import {spacePath} from '../entities/master-request.js'
@@ -64,7 +63,7 @@ function unconfirmed({task, space}: BackupTaskRow, done: number, of: number): Co
 async function restoredPartitions(session: Session, {db, space}: BackupName, stored: VearchBackup['partitions']) {
   const masters = await session.masters()
   const [{data}, stats] = await Promise.all([masters.get(spacePath(db, space)), masters.get('/cluster/stats')])
-  const made = objectsAmong(isObject(data) ? data.partitions : [])
+  const made = objectsIn(data, 'partitions')
   if (made.length !== stored.length) return 0
   const replicas = replicasIn(stats.data)
   return made.filter(({pid, replica_num: wanted}, at) => {

@@ -7,7 +7,7 @@ import {isObject, ownField} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError, misuse, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
-import {objectsAmong} from '../../session/loose-json.js'
+import {objectsAmong, objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {SpaceName} from '../entities/space-row.js'
 import {type DocumentSchema, documentKey} from './document-schema.js'
@@ -29,7 +29,7 @@ export async function upsertDocuments(
 ): Promise<Listing<WrittenDocument>> {
   const {db, space, ranges} = schema
   const {data} = await calls.call('POST', '/document/upsert', {db_name: db, space_name: space, documents})
-  const items = objectsAmong(isObject(data) ? data.document_ids : [])
+  const items = objectsIn(data, 'document_ids')
   if (items.length !== documents.length) {
     throw new CodedError(
       'INTERNAL_ERROR',

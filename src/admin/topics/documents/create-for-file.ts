@@ -1,7 +1,7 @@
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {joined, sentence} from '../../../entity/sentence.js'
 import {misuse, tolerating} from '../../../errors/coded-error.js'
-import {objectsAmong} from '../../session/loose-json.js'
+import {objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {productOfBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
@@ -44,7 +44,7 @@ export async function creationFor(
 ): Promise<{readonly space: ProposedSpace; readonly requests: readonly MasterRequest[]}> {
   const {map, skip, decimal} = options
   const {data} = await calls.get('/servers')
-  const servers = objectsAmong(isObject(data) ? data.servers : [])
+  const servers = objectsIn(data, 'servers')
   const ofRows = proposeSpace({
     ...file.source,
     ...{space: into.space, path: file.path, rows: file.head, map, skip, decimal, searched},

@@ -1,6 +1,6 @@
 /** Reads documents through the routers: by ids or by similarity. */
 import {isObject} from '../../../entity/json.js'
-import {objectsAmong} from '../../session/loose-json.js'
+import {objectsAmong, objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {SpaceName} from '../entities/space-row.js'
 
@@ -119,7 +119,7 @@ export async function getDocuments(
   for (let at = 0; at < ids.length; at += idsAtOnce) {
     const body = {...selectionBody(space, selection), document_ids: ids.slice(at, at + idsAtOnce)}
     const {data} = await calls.call('POST', '/document/query', body)
-    found.push(...objectsAmong(isObject(data) ? data.documents : []))
+    found.push(...objectsIn(data, 'documents'))
   }
   return found
 }

@@ -5,14 +5,13 @@
  * delayed, such as a partition without a leader, is sent again: an upsert with the same `_id` can be repeated without harm.
  */
 import {basicAuth} from '../../../entity/basic-auth.js'
-import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import type {Clock} from '../../../env/clock.js'
 import {CodedError, configError, notFound} from '../../../errors/coded-error.js'
 import {errorNameOf} from '../../../errors/codes.js'
 import {killedByOperator, passingErrors} from '../../../errors/passing-errors.js'
 import {type HttpReply, httpCall} from '../../session/http-call.js'
-import {objectsAmong} from '../../session/loose-json.js'
+import {objectsIn} from '../../session/loose-json.js'
 import {envelopeIn, type MasterCallsOptions, probeEveryMs, refusedAccount} from '../../session/master-calls.js'
 import type {Session} from '../../session/session.js'
 import type {SpaceName} from '../entities/space-row.js'
@@ -146,7 +145,7 @@ function answerIn(reply: HttpReply): Answer {
   if (envelope === null) return {type: 'delayed', reason: `status ${status}: ${body.slice(0, 200)}`}
   const {code, data, detail: reason} = envelope
   if (code === 0) {
-    const items = objectsAmong(isObject(data) ? data.document_ids : [])
+    const items = objectsIn(data, 'document_ids')
     return {type: 'taken', itemById: new Map(items.map((item) => [item._id, item]))}
   }
   const name = errorNameOf(code)

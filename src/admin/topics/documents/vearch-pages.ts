@@ -14,7 +14,7 @@ import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Space} from '../../../entity/space.js'
 import {CodedError, refused} from '../../../errors/coded-error.js'
-import {objectsAmong} from '../../session/loose-json.js'
+import {objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {cachePath, spacePath} from '../entities/master-request.js'
 import type {SpaceName} from '../entities/space-row.js'
@@ -77,7 +77,7 @@ function partitionsAfter({partitions}: Space, last: number): number[] {
 
 async function beginningOf(calls: MasterCalls, {db, space}: SpaceName, partition: number): Promise<Position> {
   const {data} = await calls.get(spacePath(db, space))
-  const info = objectsAmong(isObject(data) ? data.partitions : []).find(({pid}) => pid === partition)
+  const info = objectsIn(data, 'partitions').find(({pid}) => pid === partition)
   // A partition that does not answer is left out, or has no status.
   if (!info?.status) throw unavailable(partition, 'no report')
   return {partition, leader: Number(info.node_id), from: 0, to: Number(info.max_docid) + 1}
@@ -89,7 +89,7 @@ async function documentsAt(calls: MasterCalls, name: SpaceName, {partition, from
     ...{db_name: name.db, space_name: name.space, partition_id: partition, vector_value: hasVectors},
     document_ids: Array.from({length: to - from}, (_, at) => String(from + at)),
   })
-  const items = objectsAmong(isObject(data) ? data.documents : [])
+  const items = objectsIn(data, 'documents')
   // A document may have fields named `code` and `msg` too; `total` confirms what was taken for an error.
   const errors = items.filter(
     ({_id: _, code, msg, ...rest}) => [404, 500].includes(code as number) && msg && Object.keys(rest).length === 0,
