@@ -311,7 +311,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
     }
   }
 
-  /** An interrupted import of the file tells by itself how to go on. Errors: SPACE_EXIST. */
+  /** Passes if an import of this file was interrupted; `importFile` then says how to continue. Errors: SPACE_EXIST. */
   async #requireInterrupted(file: OpenedFile, job: Job & {readonly schema: DocumentSchema}): Promise<void> {
     if (file.isFile && (await this.env.disk.exists(await statePathOf(this.session, {...job, file})))) return
     throw new CodedError('SPACE_EXIST', sentence`space ${`${job.into.db}/${job.into.space}`} already exists`, {

@@ -262,7 +262,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
   async #body(options: ReadOptions<Fields>) {
     const {fields, withVectors} = options
     const body = {...this.#names, filters: filterIn(options), vector_value: withVectors}
-    // A router refuses what is no list.
+    // A value that is not a list is left for the router to refuse.
     if (!Array.isArray(fields)) return {...body, fields}
     // A router ignores `vector_value` beside named fields, and takes an empty list for all fields.
     const named = new Set([...fields, ...(withVectors === true ? await this.#vectorFields() : [])])

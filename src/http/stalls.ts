@@ -20,7 +20,7 @@ export class Stalls {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Looks at the time until `stop`, so that a pause between requests is not taken for a stall. */
+  /** Samples the clock every tick until `stop`, so that idle time is not taken for a stall. */
   watch(): void {
     this.wasRecent()
     this.#timer = this.clock.after(tickMs, () => this.watch())

@@ -50,7 +50,7 @@ export async function findDb({repository}: Dependencies, nameOrId: string, optio
   return db
 }
 
-/** For what is stored under the name of a db, and outlives it: only an id needs the db to exist. Throws DB_NOT_EXIST. */
+/** Resolves an id to its name. A name is not looked up, because backups and deleted spaces outlive their db. Throws DB_NOT_EXIST. */
 export async function findDbName(dependencies: Dependencies, nameOrId: string, options: CallOptions): Promise<string> {
   return idPattern.test(nameOrId) ? (await findDb(dependencies, nameOrId, options)).value.name : nameOrId
 }

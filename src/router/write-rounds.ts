@@ -29,7 +29,7 @@ export class WriteRounds {
     this.#lastMs = context.remainingMs() * lastShare
   }
 
-  /** Makes attempts until no partition is replaced. Once one may have written, they stay in its space, even if an alias is moved. */
+  /** Retries while partitions are replaced. After a possible write, it fails if the name now stands for another space. */
   follow<T>({spaces, layouts}: RouterParts, names: SpaceNames, attempt: (space: Space) => Promise<T>): Promise<T> {
     const mayHaveWritten = () => this.#total > 0 || this.deleted.size > 0 || this.#hasUnknown
     let last: Space

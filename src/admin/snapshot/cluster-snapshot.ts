@@ -133,7 +133,7 @@ export function nodeReport({nodes}: Pick<SnapshotFacts, 'nodes'>, node: NodeId):
   return answer?.answered === true ? answer.value : null
 }
 
-/** What those have said who answered. */
+/** The values of the answers that arrived. */
 export function reportsAmong<T>(answers: Iterable<Answer<T>>): T[] {
   return [...answers].flatMap((answer) => (answer.answered ? [answer.value] : []))
 }

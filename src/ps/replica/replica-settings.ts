@@ -59,7 +59,7 @@ export class ReplicaSettings {
     }
   }
 
-  /** Whether an operator has closed the replica. */
+  /** Whether an operator has marked the replica as exhausted, so that it refuses new documents. */
   get isMarked(): boolean {
     return this.#stored.exhausted
   }

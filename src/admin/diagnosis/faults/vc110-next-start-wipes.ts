@@ -35,7 +35,7 @@ export const vc110 = doctorCheck({
       const isLast = safe.length === 0
       for (const {node, onDisk, info, source} of holders) {
         if (owners.includes(node) || isChanging(observed, node)) continue
-        // A server that answers for itself is one of this program, which quarantines what an original Vearch server deletes.
+        // Only a vearchctl server reports an identity. It quarantines the data that a Vearch server would delete.
         const isKept = nodeReport(snapshot, node)?.identity != null
         yield {
           severity: isKept && !isLast ? 'warning' : 'critical',

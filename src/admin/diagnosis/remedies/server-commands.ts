@@ -61,7 +61,7 @@ export function restartCommand(
   return on(machine, `vearchctl node restart ${isShared ? id : shellWord(conf)}${isForced ? ' --force=quorum' : ''}`)
 }
 
-/** A kill passes no guard, so it is advised only if `node restart`, perhaps with `--force=quorum`, would have no objection. */
+/** A kill bypasses the guards of `node restart`, so it is advised only if they would allow one. `isForced` waives the quorum. */
 export function mayKill(id: NodeId, snapshot: ClusterSnapshot, isForced: boolean): boolean {
   if (snapshot.metadata.servers.get(id)?.value.deleted_file !== undefined) return false
   return stopObjections(snapshot, [id]).every(({guard}) => isForced && guard === 'quorum')

@@ -67,7 +67,7 @@ export function endAndStartAgain(started: Started, place: ProcessPlace): string 
   return on(place.machine, startsSeveral(command) ? kill : `${kill}; ${commandLine(command, place.usual)}`)
 }
 
-/** Checks the process first, because another program may have the id since. `first` is a command that must succeed before. */
+/** Kills the process only if it is still a node, because its id may have been reused. The commands in `first` must succeed before. */
 export function killCommand(pid: number, ...first: readonly string[]): string {
   return [`ps -o args= -p ${pid} | grep -q 'node start'`, ...first, `kill -9 ${pid}`].join(' && ')
 }

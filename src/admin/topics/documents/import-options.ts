@@ -11,7 +11,7 @@ export interface ImportOptions {
   /** The decimal sign that the operator named. */
   readonly decimal: DecimalSign | null
   readonly dates: DateOrder | null
-  /** The id of the first row, if the rows are numbered: the rows in the earlier files of the command. */
+  /** With `--row-ids`, the id of the first row, which is the number of rows in the earlier files; otherwise null. */
   readonly firstRowId: number | null
   /** Only so many rows from the beginning of the file; null for all. */
   readonly rowsMax: number | null

@@ -29,7 +29,7 @@ export async function askMasters(
   }
 }
 
-/** About the routers and servers that did not answer. */
+/** A warning for each router and server that did not answer. */
 export function unheardWarnings(data: unknown): Text[] {
   return objectsIn(data, 'errors').map(({role, node, error}) =>
     role === 'router'
