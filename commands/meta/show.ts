@@ -1,11 +1,12 @@
 import {metaKinds} from '../../src/admin/session/records/record-kinds.js'
 import {listMeta, summarizeMeta} from '../../src/admin/topics/meta/show-meta.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {notify} from '../../src/cli/output/output.js'
+import {notifyWarning} from '../../src/cli/output/output.js'
 import {shown, withColumns} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean} from '../../src/cli/parameters/flags.js'
 import {recordView, summaryView} from '../../src/cli/views/meta-view.js'
+import {sentence} from '../../src/entity/sentence.js'
 
 export default class MetaShow extends BaseCommand<typeof MetaShow> {
   static override summary = 'Show the records of one kind, or count all kinds.'
@@ -37,8 +38,8 @@ export default class MetaShow extends BaseCommand<typeof MetaShow> {
     const kind = metaKinds.find((name) => name === this.args.kind)
     const flag = ['raw', 'with-revision', 'with-key'].find((name) => this.typedFlags.has(name))
     const ofRecords = this.args.selector ?? (flag && `--${flag}`)
-    const {warning, say} = this.words
-    if (kind === undefined && ofRecords !== undefined) notify(`${warning}: ${say`${ofRecords} needs a kind of record`}`)
+    if (kind === undefined && ofRecords !== undefined)
+      notifyWarning(this.words, sentence`${ofRecords} needs a kind of record`)
     const meta = await this.session.reading()
     if (kind === undefined) return shown(await summarizeMeta(meta), summaryView)
     const listing = await listMeta(meta, kind, {selector: this.args.selector ?? null, isRaw})

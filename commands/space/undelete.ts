@@ -1,8 +1,9 @@
 import {endGrace} from '../../src/admin/topics/entities/deleted-spaces.js'
 import {RequestCommand} from '../../src/cli/command/request-command.js'
-import {notify} from '../../src/cli/output/output.js'
+import {notifyWarning} from '../../src/cli/output/output.js'
 import {string as word} from '../../src/cli/parameters/args.js'
 import {integer, string} from '../../src/cli/parameters/flags.js'
+import {sentence} from '../../src/entity/sentence.js'
 
 export default class SpaceUndelete extends RequestCommand<typeof SpaceUndelete> {
   static override summary = 'Bring back a deleted space with its aliases, or a dropped date range.'
@@ -20,10 +21,10 @@ export default class SpaceUndelete extends RequestCommand<typeof SpaceUndelete> 
   }
 
   async run() {
-    const {say, warning} = this.words
     if (this.flags.range !== undefined)
-      notify(
-        `${warning}: ${say`documents of its dates that were written while the range was dropped stay in the next range, so an id can exist twice; export and delete them before the undelete, and import them afterwards`}`,
+      notifyWarning(
+        this.words,
+        sentence`documents of its dates that were written while the range was dropped stay in the next range, so an id can exist twice; export and delete them before the undelete, and import them afterwards`,
       )
     return this.askAfterReading(async () => {
       const meta = await this.session.readAnew()

@@ -5,7 +5,7 @@ import {BaseCommand} from '../../../src/cli/command/base-command.js'
 import {list} from '../../../src/cli/flags/global-flags.js'
 import {redactFlag, redactionOf} from '../../../src/cli/flags/redact-flag.js'
 import {byteSize, duration, wordIds} from '../../../src/cli/flags/value-flags.js'
-import {notify} from '../../../src/cli/output/output.js'
+import {notify, notifyWarning} from '../../../src/cli/output/output.js'
 import {shownRows} from '../../../src/cli/output/view.js'
 import {string} from '../../../src/cli/parameters/args.js'
 import {boolean} from '../../../src/cli/parameters/flags.js'
@@ -58,7 +58,7 @@ Commands that only read can use the file instead of the cluster: --snapshot FILE
   async #warnIfUnknown(id: number): Promise<void> {
     await requireNode(await this.session.reading(), nodeId(id)).catch((thrown: unknown) => {
       if (!isError(thrown, 'NOT_FOUND')) throw thrown
-      notify(`${this.words.warning}: ${this.words.translate(thrown.said.detail)}`)
+      notifyWarning(this.words, thrown.said.detail)
     })
   }
 }

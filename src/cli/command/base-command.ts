@@ -34,7 +34,7 @@ import {contextOf, targetOf} from '../flags/target-flags.js'
 import {currentHost, type Host, ShellHost} from '../host.js'
 import {approve, passwordPrompt} from '../input/approve.js'
 import {failureOf, wantsJson, withChanges} from '../output/failure.js'
-import {jsonText, notify} from '../output/output.js'
+import {jsonText, notify, notifyWarning} from '../output/output.js'
 import type {PresentOptions} from '../output/present.js'
 import {type Result, shown, shownRows, type View} from '../output/view.js'
 import {parse} from '../parameters/parse.js'
@@ -189,11 +189,9 @@ export abstract class BaseCommand<C extends Parameters> {
 
   /** `--filter` and `--limit` shorten the table of a plan or of its result, which then looks as if the change were smaller. */
   protected warnOfRowFlags(): void {
-    const {say, warning} = this.words
-    for (const name of ['filter', 'limit'] as const) {
+    for (const name of ['filter', 'limit'] as const)
       if (this.presentation[name] !== null)
-        notify(`${warning}: ${say`--${name} does not choose what this command changes`}`)
-    }
+        notifyWarning(this.words, sentence`--${name} does not choose what this command changes`)
   }
 
   /** `carryOut` for an action that knows how to apply itself. */

@@ -22,7 +22,7 @@ import {startDetached} from '../../env/process/detached.js'
 import {type CodedError, refused} from '../../errors/coded-error.js'
 import {carriedFlags, isOfTarget} from '../flags/carried-flags.js'
 import {duration} from '../flags/value-flags.js'
-import {notify} from '../output/output.js'
+import {notify, notifyWarning} from '../output/output.js'
 import {type Result, shown} from '../output/view.js'
 import {boolean, integer} from '../parameters/flags.js'
 import type {Parameters} from '../parameters/usual-line.js'
@@ -196,7 +196,7 @@ export abstract class PlanCommand<C extends Parameters> extends BaseCommand<C> {
   }
 
   #warn(warning: Message): void {
-    notify(`${this.words.warning}: ${this.#text(warning)}`)
+    notifyWarning(this.words, this.#text(warning))
   }
 
   #text(of: Message): string {

@@ -2,7 +2,8 @@ import {changedMeanwhile} from '../../admin/session/changes/proposal.js'
 import type {MasterRequest, RequestRow} from '../../admin/topics/entities/master-request.js'
 import type {SpaceRow} from '../../admin/topics/entities/space-row.js'
 import {stringifyJson} from '../../entity/json.js'
-import {notify} from '../output/output.js'
+import {sentence} from '../../entity/sentence.js'
+import {notifyWarning} from '../output/output.js'
 import {fieldColumns, shown, viewOf, wideColumns} from '../output/view.js'
 import type {Parameters} from '../parameters/usual-line.js'
 import {BaseCommand} from './base-command.js'
@@ -28,11 +29,11 @@ export abstract class RequestCommand<C extends Parameters> extends BaseCommand<C
       // Asked first, because the requests may change the password of this user.
       const routers = await routersThatMayMiss(this.session, requests)
       const sent = await sendRequests(this.session, writer, requests)
-      const {say, warning} = this.words
       // Not a warning of the result: a router that has crashed must not change the exit code of every command.
       for (const router of routers)
-        notify(
-          `${warning}: ${say`router ${router} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget ${router}`}`,
+        notifyWarning(
+          this.words,
+          sentence`router ${router} is not registered: if it runs, it does not reach etcd and ignores this change until it does; if it is gone for good: vearchctl router forget ${router}`,
         )
       return shown(sent, requestView)
     })

@@ -1,4 +1,7 @@
 /** Output streams of the process: data goes to stdout, everything else to stderr. */
+import type {Text} from '../../entity/sentence.js'
+import type {Words} from '../words.js'
+
 export function write(text: string): Promise<void> {
   return new Promise((resolve) => {
     process.stdout.write(text, () => resolve())
@@ -10,6 +13,11 @@ export const emptyScreen = '\u001B[H\u001B[2J\u001B[3J'
 
 export function notify(line: string): void {
   process.stderr.write(`${line}\n`)
+}
+
+/** Unlike the warnings of a result, this one does not change the exit code. */
+export function notifyWarning({warning, translate}: Words, text: Text): void {
+  notify(`${warning}: ${translate(text)}`)
 }
 
 /** A reader that stops early (`| head`) is not an error: the remaining output is dropped and the command ends normally. */

@@ -1,10 +1,10 @@
 /** Shows a result: the selected rows in their order and format on stdout, and remarks about them on stderr. */
 
-import type {Text} from '../../entity/sentence.js'
+import {sentence, type Text} from '../../entity/sentence.js'
 import type {OutputFormat} from '../flags/global-flags.js'
 import type {Words} from '../words.js'
 import {successEnvelope} from './envelope.js'
-import {hasColors, jsonText, notify, terminalWidth, write} from './output.js'
+import {hasColors, jsonText, notify, notifyWarning, terminalWidth, write} from './output.js'
 import {type RenderOptions, render} from './render.js'
 import {filterRows, sortRows} from './row-fields.js'
 import type {Result} from './view.js'
@@ -69,9 +69,8 @@ function textOf({text}: Pick<Result<unknown>, 'text'>, {format, columns}: Presen
 }
 
 export function warnOfUnused(flags: readonly ('filter' | 'sort' | 'limit')[], options: PresentOptions): void {
-  const {warning, say} = options.words
   for (const flag of flags)
-    if (options[flag] !== null) notify(`${warning}: ${say`--${flag} has no effect on this output`}`)
+    if (options[flag] !== null) notifyWarning(options.words, sentence`--${flag} has no effect on this output`)
 }
 
 /** Applies `--filter`, `--sort` and `--limit`. */
@@ -88,7 +87,7 @@ export function chosenRows<Row>(
 /** JSON and YAML output already contains the warnings. */
 function warn(warnings: readonly Text[], {format, words}: PresentOptions): void {
   if (format === 'json' || format === 'yaml') return
-  for (const warning of warnings) notify(`${words.warning}: ${words.translate(warning)}`)
+  for (const warning of warnings) notifyWarning(words, warning)
 }
 
 function comment<Row>(

@@ -35,7 +35,7 @@ export async function runShell(command: string, signal: AbortSignal): Promise<vo
  * A process group would be simpler, but Node makes one only without the terminal, at which ssh and sudo ask for passwords.
  */
 function signalFamily(shell: ChildProcess, known: readonly string[], signal: NodeJS.Signals): string[] {
-  const {stdout} = spawnSync('ps', ['-A', '-o', 'pid=,ppid=,stat=,lstart='], {encoding: 'utf8'})
+  const {stdout} = spawnSync('ps', ['-Ao', 'pid=,ppid=,stat=,lstart='], {encoding: 'utf8', env: childEnvironment()})
   const all = [...(stdout ?? '').matchAll(/^ *(\d+) +(\d+) (\S+) +(.*)/gm)].map(([, pid, parent, state, start]) => {
     return {pid: Number(pid), parent: Number(parent), isDaemon: state?.includes('s'), name: `${pid} ${start}`}
   })
