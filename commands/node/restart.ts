@@ -1,5 +1,6 @@
 import {messageText} from '../../src/admin/messages/message.js'
 import {restartNodes, restartsOf} from '../../src/admin/topics/nodes/restart-nodes.js'
+import {lockStops} from '../../src/admin/topics/nodes/stop-lock.js'
 import {prepareClusterRestart} from '../../src/admin/topics/restart/restart-cluster.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {notify} from '../../src/cli/output/output.js'
@@ -19,7 +20,7 @@ export default class NodeRestart extends BaseCommand<typeof NodeRestart> {
   static override strict = false
   static override summary = 'Restart partition servers of this machine, or restart or upgrade the whole cluster.'
   static override description =
-    `Each server is stopped and started in the background; the next one follows when all partitions of the server are healthy. Servers with the fewest leaders go first. A file stands for every server that was started with it, also with other data directories. --max-unavailable allows several servers to be down at once. Refused if partitions would lose their majority. To restart a server on another machine, use vearchctl node stop ID, if a supervisor there starts it again.
+    `Each server is stopped and started in the background; the next one follows when all partitions of the server are healthy. Servers with the fewest leaders go first. A file stands for every server that was started with it, also with other data directories. --max-unavailable allows several servers to be down at once. Refused if partitions would lose their majority, and during another node stop or node restart. To restart a server on another machine, use vearchctl node stop ID, if a supervisor there starts it again.
 
 With --all, restarts masters, partition servers and routers on all machines, one process at a time and only while the cluster is healthy. The plan says what pauses meanwhile. If the command is interrupted, the masters continue; with --exec, the same command does, on any machine.`
   static override examples = [
@@ -75,10 +76,14 @@ With --all, restarts masters, partition servers and routers on all machines, one
       )
     const {'max-unavailable': unavailableMax, 'leaders-last': leadersLast, 'wait-healthy': waitHealthy} = this.flags
     const {plan, groups} = await restartsOf(this.session, this.argvWords, {unavailableMax, leadersLast})
-    const care = {waitHealthy, forced: this.globals.force ?? []}
-    return this.carryOut(plan, async (writer) =>
-      shown(await restartNodes(this.session, writer, groups, care), restartedView),
-    )
+    const forced = this.globals.force ?? []
+    return this.carryOut(plan, async (writer) => {
+      const unlock = await lockStops(this.session, writer, forced)
+      return shown(
+        await restartNodes(this.session, writer, groups, {waitHealthy, forced}).finally(unlock),
+        restartedView,
+      )
+    })
   }
 
   async #restartAll() {

@@ -1,8 +1,10 @@
 import {planDrain} from '../../src/admin/plan/node-plans.js'
+import type {GuardedWriter} from '../../src/admin/session/changes/guarded-writer.js'
 import {overrule} from '../../src/admin/session/changes/proposal.js'
 import type {ClusterSnapshot} from '../../src/admin/snapshot/cluster-snapshot.js'
 import {collectSnapshot, collectUntil} from '../../src/admin/snapshot/collect-snapshot.js'
 import {heldBy} from '../../src/admin/snapshot/replica-facts.js'
+import {lockStops} from '../../src/admin/topics/nodes/stop-lock.js'
 import {
   type NodeProcess,
   namedProcess,
@@ -27,7 +29,7 @@ export default class NodeStop extends PlanCommand<typeof NodeStop> {
   static override description =
     `With a node id, stops that server on any machine. Requires vearchctl servers; original Vearch servers do not support it. Without an id, stops the server on this machine whose data directory is given by --conf or --data-dir, or whose process is given by --pid-file.
 
-The server first transfers its leaders and finishes running requests. A supervisor may start it again. Refused if partitions would lose their majority or if other roles run in the same process. --drain first moves all replicas to other servers; cordon the server before that, or new replicas may be placed on it.`
+The server first transfers its leaders and finishes running requests. A supervisor may start it again. Refused if partitions would lose their majority, if other roles run in the same process, and during another node stop or node restart. --drain first moves all replicas to other servers; cordon the server before that, or new replicas may be placed on it.`
   static override examples = [
     '<%= config.bin %> node stop 3',
     '<%= config.bin %> node stop 3 --drain --yes',
@@ -60,7 +62,7 @@ The server first transfers its leaders and finishes running requests. A supervis
     const snapshot = await collectSnapshot(this.session)
     const running = await this.#find(snapshot)
     if (this.flags.drain) return this.#drainAndStop(running, snapshot)
-    return this.carryOut(running.plan, (writer) => this.#stop(writer, running))
+    return this.carryOut(running.plan, (writer) => this.#stop(writer))
   }
 
   async #find(snapshot: ClusterSnapshot): Promise<NodeProcess> {
@@ -87,16 +89,22 @@ The server first transfers its leaders and finishes running requests. A supervis
         const empty = await collectUntil(this.session, (now) => heldBy(now, node).length === 0)
         const left = heldBy(empty, node).map(({id}) => id)
         if (left.length > 0) throw notEmpty(node, left)
-        const still = await this.#find(empty)
-        overrule(still.plan, this.globals.force ?? [])
-        return this.#stop(writer, still)
+        return this.#stop(writer)
       },
     })
   }
 
-  async #stop(writer: Parameters<typeof stopNode>[1], running: NodeProcess) {
-    const rows = await stopNode(this.session, writer, running, this.flags.graceful ?? null)
-    return shownRows(rows, stoppedView)
+  /** Checks again under the lock, because other servers may have stopped since the plan was made. */
+  async #stop(writer: GuardedWriter) {
+    const forced = this.globals.force ?? []
+    const unlock = await lockStops(this.session, writer, forced)
+    try {
+      const running = await this.#find(await collectSnapshot(this.session))
+      overrule(running.plan, forced)
+      return shownRows(await stopNode(this.session, writer, running, this.flags.graceful ?? null), stoppedView)
+    } finally {
+      await unlock()
+    }
   }
 }
 

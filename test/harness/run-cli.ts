@@ -74,7 +74,8 @@ function openRunner(): Promise<CommandRunner> {
   return CommandRunner.open()
 }
 
-function runProcess(args: readonly string[], options: CliOptions): Promise<CliRun> {
+/** For commands that have to run at the same time: those within this process take turns. */
+export function runProcess(args: readonly string[], options: CliOptions = {}): Promise<CliRun> {
   const {environment = {}, cwd, nodeArgs = [], input = '', onStart = () => {}} = options
   const child = spawn(process.execPath, [...nodeArgs, binary, ...args], {
     stdio: 'pipe',

@@ -143,7 +143,7 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
     const either = sentence`vearchctl node restart --all, or if the cluster is not healthy: ${killCommand(running.pid)}`
     throw refused(
       detail,
-      running.nodes.every((id) => mayKill(id, snapshot, true)) ? either : 'vearchctl node restart --all',
+      running.nodes.every((id) => mayKill(id, snapshot, false)) ? either : 'vearchctl node restart --all',
     )
   }
   const shared = running.plan.objections.find(({guard}) => guard === 'roles')
@@ -215,8 +215,8 @@ export async function restartNodes(
     throw new CodedError('NOT_YET', detail, {outcome: 'unknown', hint})
   }
   for (const group of groups) {
-    // With --force, the first group is not checked again: that would wait 10 s for objections that the operator has just overruled.
-    if (rows.length > 0 || forced.length === 0) await refuseLoss(session, group, forced)
+    // The check would wait 10 s for the end of objections that the operator has just overruled.
+    if (rows.length > 0 || !forced.includes('quorum')) await refuseLoss(session, group, forced)
     // All restarts of the group must end before a failure is reported.
     for (const end of await Promise.allSettled(group.map((each) => restart(each, rows.length)))) {
       if (end.status === 'rejected') throw end.reason

@@ -1,0 +1,36 @@
+/**
+ * Lets one `node stop` or `node restart` run at a time. Two at once could each pass the quorum check, and together take a partition's
+ * majority. The lock has a lease, so it ends with a command that dies.
+ */
+import {hostname} from 'node:os'
+import {sentence} from '../../../entity/sentence.js'
+import {withTimeout} from '../../../env/tasks/with-timeout.js'
+import {isError, refused, toCodedError} from '../../../errors/coded-error.js'
+import {Keys} from '../../../meta/keys.js'
+import {LeaseKeeper} from '../../../meta/lease-keeper.js'
+import type {KeyValue} from '../../../meta/store.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
+import type {Session} from '../../session/session.js'
+
+/**
+ * Takes the lock, unless the quorum check is overruled, and returns what releases it. The caller has to check the quorum afterwards.
+ * A store that is full or refuses the write does not prevent a stop. Errors: GUARD_FAILED if another command has the lock.
+ */
+export async function lockStops(session: Session, writer: GuardedWriter, forced: readonly string[]) {
+  const {env, signal} = session
+  const key = `${new Keys(await session.cluster()).lock('node-stop')}/0`
+  const options = {key, value: hostname(), ttlSeconds: 10, mayTake: () => false}
+  const keeper = new LeaseKeeper(await writer.forProgress(), env, options)
+  try {
+    if (!forced.includes('quorum')) await withTimeout({...env, signal}, 5_000, (limit) => keeper.start(limit))
+  } catch (thrown) {
+    signal.throwIfAborted()
+    if (isError(thrown, 'GUARD_FAILED')) {
+      const holder = Buffer.from((thrown.facts.held as KeyValue).value).toString()
+      const detail = sentence`another node stop or node restart is running on ${holder}`
+      throw refused(detail, sentence`wait until it has ended, or add --force=quorum`)
+    }
+    session.warn(sentence`nothing keeps other commands from stopping servers now: ${toCodedError(thrown).message}`)
+  }
+  return () => keeper.stop()
+}

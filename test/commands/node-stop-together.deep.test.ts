@@ -1,0 +1,54 @@
+/** `node stop` and `node restart` on all machines at once, as a tool for configuration management runs them. */
+import type {ChildProcess} from 'node:child_process'
+import {hostname} from 'node:os'
+import {expect, onTestFinished, test} from 'vitest'
+import {TestCluster} from '../harness/cluster.js'
+import {runCli, runProcess} from '../harness/run-cli.js'
+import {until} from '../harness/until.js'
+
+const at = (conf: string | undefined) => ['--conf', `${conf}`, '--timeout', '100s']
+const stop = (conf: string | undefined, ...flags: string[]) => runProcess(['node', 'stop', '-y', ...flags, ...at(conf)])
+
+/** Each of the servers has a replica of one partition. */
+async function startCluster(ps: number) {
+  const cluster = await TestCluster.start({ps, embedded: true})
+  const confs = cluster.servers.map(({conf}) => conf)
+  onTestFinished(async () => {
+    // A restarted server is no child of the test.
+    await stop(confs[0], '--force=quorum')
+    await cluster.stop()
+  })
+  await cluster.createSpace({name: 'items', partition_num: 1, replica_num: ps, dimension: 4})
+  expect((await runCli(['health', '--wait', 'ok', ...at(cluster.conf)])).code).toBe(0)
+  const isLocked = async () => (await runCli(['locks', 'list', ...at(cluster.conf)])).stdout.includes('node-stop')
+  return {cluster, confs, isLocked}
+}
+
+test('of three stops at once, one is done', async () => {
+  const {confs, isLocked} = await startCluster(3)
+  const ends = await Promise.all(confs.map((conf) => stop(conf)))
+  expect(ends.map(({code}) => code).sort()).toEqual([0, 6, 6])
+  expect(await isLocked()).toBe(false)
+})
+
+test('a restart refuses others that are not forced, until it is killed', async () => {
+  const {cluster, confs, isLocked} = await startCluster(5)
+  // Without this server, the restart waits in vain for a healthy partition.
+  await cluster.servers[4]?.process.end('SIGKILL')
+  let command: ChildProcess | undefined
+  const restart = runProcess(['node', 'restart', `${confs[0]}`, '-y', ...at(confs[0])], {
+    onStart: (child) => {
+      command = child
+    },
+  })
+  await until('the server has ended', () => cluster.servers[0]?.process.isRunning === false, 60_000)
+  const isAllowed = async () => (await stop(confs[1], '--dry-run')).code === 0
+  await until('the server is back', isAllowed, 60_000)
+  const refusal = {code: 6, stderr: expect.stringContaining(`node restart is running on ${hostname()}`)}
+  expect(await runCli(['node', 'restart', `${confs[1]}`, '-y', ...at(confs[1])])).toMatchObject(refusal)
+  expect(await stop(confs[1])).toMatchObject(refusal)
+  expect(await stop(confs[1], '--force=quorum')).toMatchObject({code: 0})
+  command?.kill('SIGKILL')
+  await restart
+  await until('the lock has ended', async () => !(await isLocked()), 30_000)
+})
