@@ -13,16 +13,18 @@ import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
 
 /**
- * Takes the lock, unless the quorum check is overruled, and returns what releases it. The caller has to check the quorum afterwards.
+ * Takes the lock, unless the stop is forced, and returns what releases it. The caller has to check the quorum afterwards.
  * A store that is full or refuses the write does not prevent a stop. Errors: GUARD_FAILED if another command has the lock.
  */
 export async function lockStops(session: Session, writer: GuardedWriter, forced: readonly string[]) {
   const {env, signal} = session
   const key = `${new Keys(await session.cluster()).lock('node-stop')}/0`
   const options = {key, value: hostname(), ttlSeconds: 10, mayTake: () => false}
+  // With other roles, the store may stop too. The lock could then not be released, and would still be there after the next start.
+  const isForced = forced.includes('quorum') || forced.includes('roles')
   const keeper = new LeaseKeeper(await writer.forProgress(), env, options)
   try {
-    if (!forced.includes('quorum')) await withTimeout({...env, signal}, 5_000, (limit) => keeper.start(limit))
+    if (!isForced) await withTimeout({...env, signal}, 5_000, (limit) => keeper.start(limit))
   } catch (thrown) {
     signal.throwIfAborted()
     if (isError(thrown, 'GUARD_FAILED')) {
