@@ -3,7 +3,7 @@ import {restartNodes, restartsOf} from '../../src/admin/topics/nodes/restart-nod
 import {lockStops} from '../../src/admin/topics/nodes/stop-lock.js'
 import {prepareClusterRestart} from '../../src/admin/topics/restart/restart-cluster.js'
 import {BaseCommand} from '../../src/cli/command/base-command.js'
-import {notify} from '../../src/cli/output/output.js'
+import {notify, notifyWarning} from '../../src/cli/output/output.js'
 import {shown} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, integer, string as text} from '../../src/cli/parameters/flags.js'
@@ -78,7 +78,7 @@ With --all, restarts masters, partition servers and routers on all machines, one
     const {plan, groups} = await restartsOf(this.session, this.argvWords, {unavailableMax, leadersLast})
     const forced = this.globals.force ?? []
     return this.carryOut(plan, async (writer) => {
-      const unlock = await lockStops(this.session, writer, forced)
+      const unlock = await lockStops(this.session, writer, {forced, warn: (text) => notifyWarning(this.words, text)})
       return shown(
         await restartNodes(this.session, writer, groups, {waitHealthy, forced}).finally(unlock),
         restartedView,

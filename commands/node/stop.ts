@@ -14,6 +14,7 @@ import {
 } from '../../src/admin/topics/nodes/stop-node.js'
 import {PlanCommand} from '../../src/cli/command/plan-command.js'
 import {duration} from '../../src/cli/flags/value-flags.js'
+import {notifyWarning} from '../../src/cli/output/output.js'
 import {shownRows} from '../../src/cli/output/view.js'
 import {integer} from '../../src/cli/parameters/args.js'
 import {boolean, string} from '../../src/cli/parameters/flags.js'
@@ -97,7 +98,7 @@ The server first transfers its leaders and finishes running requests. A supervis
   /** Checks again under the lock, because other servers may have stopped since the plan was made. */
   async #stop(writer: GuardedWriter) {
     const forced = this.globals.force ?? []
-    const unlock = await lockStops(this.session, writer, forced)
+    const unlock = await lockStops(this.session, writer, {forced, warn: (text) => notifyWarning(this.words, text)})
     try {
       const running = await this.#find(await collectSnapshot(this.session))
       overrule(running.plan, forced)

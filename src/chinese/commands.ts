@@ -113,7 +113,8 @@ export const commandsChinese = {
     'vearchctl node restart --all；若集群不健康：{0}',
   'another node stop or node restart is running on {}': '另一个 node stop 或 node restart 正在 {0} 上运行',
   'wait until it has ended, or add --force=quorum': '请等待其结束，或加上 --force=quorum',
-  'nothing keeps other commands from stopping servers now: {}': '目前无法阻止其他命令停止服务器：{0}',
+  'the metadata cannot be written, so no lock prevents other stops meanwhile':
+    '无法写入元数据，因此期间没有锁阻止其他停止操作',
   'process {} cannot be restarted: {}': '无法重启进程 {0}：{1}',
   'this command starts only the partition server again; stop the process and start all of its roles':
     '此命令只会重新启动分区服务器；请停止该进程，再启动它的所有角色',

@@ -3,6 +3,7 @@ import type {ChildProcess} from 'node:child_process'
 import {hostname} from 'node:os'
 import {expect, onTestFinished, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
+import {etcdClient} from '../harness/etcd-client.js'
 import {runCli, runProcess} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 
@@ -10,8 +11,8 @@ const at = (conf: string | undefined) => ['--conf', `${conf}`, '--timeout', '100
 const stop = (conf: string | undefined, ...flags: string[]) => runProcess(['node', 'stop', '-y', ...flags, ...at(conf)])
 
 /** Each of the servers has a replica of one partition. */
-async function startCluster(ps: number) {
-  const cluster = await TestCluster.start({ps, embedded: true})
+async function startCluster(ps: number, embedded = true) {
+  const cluster = await TestCluster.start({ps, embedded})
   const confs = cluster.servers.map(({conf}) => conf)
   onTestFinished(async () => {
     // A restarted server is no child of the test.
@@ -51,4 +52,13 @@ test('a restart refuses others that are not forced, until it is killed', async (
   command?.kill('SIGKILL')
   await restart
   await until('the lock has ended', async () => !(await isLocked()), 30_000)
+})
+
+test('a full etcd does not prevent a stop', async () => {
+  const {cluster, confs} = await startCluster(3, false)
+  const client = etcdClient(`${cluster.masters[0]?.etcd}`)
+  onTestFinished(() => client.close())
+  const {header} = await client.maintenance.status()
+  await client.maintenance.alarm({action: 'Activate', alarm: 'Nospace', memberID: header.member_id})
+  expect(await stop(confs[0])).toMatchObject({code: 0, stderr: expect.stringContaining('no lock prevents other stops')})
 })

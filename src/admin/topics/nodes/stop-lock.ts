@@ -3,9 +3,9 @@
  * majority. The lock has a lease, so it ends with a command that dies.
  */
 import {hostname} from 'node:os'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {withTimeout} from '../../../env/tasks/with-timeout.js'
-import {isError, refused, toCodedError} from '../../../errors/coded-error.js'
+import {isError, refused} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import {LeaseKeeper} from '../../../meta/lease-keeper.js'
 import type {KeyValue} from '../../../meta/store.js'
@@ -13,26 +13,27 @@ import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
 
 /**
- * Takes the lock, unless the stop is forced, and returns what releases it. The caller has to check the quorum afterwards.
- * A store that is full or refuses the write does not prevent a stop. Errors: GUARD_FAILED if another command has the lock.
+ * Takes the lock, unless the stop is forced, and returns what releases it. The caller has to check the quorum afterwards. A store that
+ * is full or refuses the write does not prevent a stop. Errors: GUARD_FAILED if another command has the lock.
  */
-export async function lockStops(session: Session, writer: GuardedWriter, forced: readonly string[]) {
+export async function lockStops(
+  session: Session,
+  writer: GuardedWriter,
+  {forced, warn}: {readonly forced: readonly string[]; warn(text: Text): void},
+): Promise<() => Promise<void>> {
+  // With other roles, the store may stop too. The lock could then not be released, and would still be there after the next start.
+  if (forced.includes('quorum') || forced.includes('roles')) return async () => {}
   const {env, signal} = session
   const key = `${new Keys(await session.cluster()).lock('node-stop')}/0`
   const options = {key, value: hostname(), ttlSeconds: 10, mayTake: () => false}
-  // With other roles, the store may stop too. The lock could then not be released, and would still be there after the next start.
-  const isForced = forced.includes('quorum') || forced.includes('roles')
   const keeper = new LeaseKeeper(await writer.forProgress(), env, options)
-  try {
-    if (!isForced) await withTimeout({...env, signal}, 5_000, (limit) => keeper.start(limit))
-  } catch (thrown) {
+  await withTimeout({...env, signal}, 5_000, (limit) => keeper.start(limit)).catch((thrown: unknown) => {
     signal.throwIfAborted()
-    if (isError(thrown, 'GUARD_FAILED')) {
-      const holder = Buffer.from((thrown.facts.held as KeyValue).value).toString()
-      const detail = sentence`another node stop or node restart is running on ${holder}`
-      throw refused(detail, sentence`wait until it has ended, or add --force=quorum`)
-    }
-    session.warn(sentence`nothing keeps other commands from stopping servers now: ${toCodedError(thrown).message}`)
-  }
+    if (!isError(thrown, 'GUARD_FAILED'))
+      return warn(sentence`the metadata cannot be written, so no lock prevents other stops meanwhile`)
+    const holder = Buffer.from((thrown.facts.held as KeyValue).value).toString()
+    const detail = sentence`another node stop or node restart is running on ${holder}`
+    throw refused(detail, sentence`wait until it has ended, or add --force=quorum`)
+  })
   return () => keeper.stop()
 }
