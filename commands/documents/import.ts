@@ -174,7 +174,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       const options = {...job.options, rowsMax, firstRowId: this.flags['row-ids'] ? rowsBefore : null}
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
-        for (const name of withPaths(file.source.columns, options.map, file.source.format).missingIn(file.head))
+        for (const name of withPaths(file.source, options.map).missingIn(file.head))
           this.#note(job, sentence`--map: none of the first ${file.head.length} rows of ${path} has a value at ${name}`)
         const prepared = target ?? (await this.#prepare(file, job, false))
         if ('rows' in prepared) return prepared

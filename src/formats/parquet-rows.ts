@@ -29,7 +29,7 @@ const groupBytesMax = 1024 ** 3
 
 const unnamedIndex = '__index_level_0__'
 
-export type ParquetRows = Pick<RowSource, 'columns' | 'jsonColumns' | 'pieces'>
+export type ParquetRows = Pick<RowSource, 'columns' | 'jsonColumns' | 'valueColumns' | 'pieces'>
 
 /** Errors call the file `path`. `bytes.read` follows the rows. Errors: USAGE. */
 export async function parquetRows(file: DiskFile, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
@@ -37,7 +37,11 @@ export async function parquetRows(file: DiskFile, path: string, bytes: RowSource
   if (new TextDecoder().decode(await buffer.slice(Math.max(0, buffer.byteLength - 4))) === 'PARE') throw encrypted(path)
   const metadata = await parquetMetadataAsync(buffer, {geoparquet: false}).catch(damaged(path))
   if (metadata.row_groups[0]?.columns.some((column) => column.crypto_metadata)) throw encrypted(path)
-  const columns = parquetSchema(metadata).children.map(({element}) => element.name)
+  const elements = parquetSchema(metadata).children.map(({element}) => element)
+  const columns = elements.map(({name}) => name)
+  const valueColumns = elements
+    .filter((element) => element.converted_type === 'JSON' || element.logical_type?.type === 'VARIANT')
+    .map(({name}) => name)
   const range = rangeIndexOf(noteOf(metadata, 'pandas'), metadata.num_rows)
   const index = range === null || columns.includes(range.name) ? null : range
   const rest = pieces({path, buffer, metadata, columns, index, bytes})
@@ -51,7 +55,7 @@ export async function parquetRows(file: DiskFile, path: string, bytes: RowSource
     yield* rest
   }
   const noted = noteOf(metadata, jsonColumnsNote)
-  return {columns: distinct(names), jsonColumns: Array.isArray(noted) ? noted : [], pieces: all()}
+  return {columns: distinct(names), jsonColumns: Array.isArray(noted) ? noted : [], valueColumns, pieces: all()}
 }
 
 /** Null if the file has no such note, or if it is not JSON. */

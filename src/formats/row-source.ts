@@ -33,6 +33,8 @@ export interface RowSource {
   readonly columns: readonly string[]
   /** The columns whose texts are JSON, if the file says so. */
   readonly jsonColumns?: readonly string[]
+  /** The columns of a table that have values, as all of JSON do: a text in them is a text, whatever it looks like. */
+  readonly valueColumns?: readonly string[]
   /** Pieces of rows, each small enough to be held in memory. To be read once. */
   readonly pieces: AsyncIterable<readonly Row[]>
   /** Closes the file. Idempotent. */

@@ -415,3 +415,32 @@ describe('an exported json field is proposed as one', () => {
       expect(await exported('texts.csv', 'text', values)).toEqual(['string', values])
   })
 })
+
+describe('a json field gets a text that looks like another value', () => {
+  const json = (...names: string[]) => names.map((name) => ({name, type: 'json'}))
+
+  test('from a JSON column of pyarrow', async () => {
+    const documents = await documentsOf('json.parquet', await sample('json.parquet'), {fields: json('meta', 'v')})
+    expect(documents.map((document) => Object(document).meta)).toEqual([
+      ...['123', 'true', 'null', '', '[1, 2]', "{'a': 1}"],
+      ...[123, undefined, undefined, 'word', {a: '1'}],
+    ])
+  })
+
+  test('from JSON and VARIANT of DuckDB, at any depth', async () => {
+    const flags = {fields: json('meta', 'l', 's', 'k', 'va', 'v'), map: {k: 's.k'}}
+    const [first] = await documentsOf('variant.parquet', await sample('variant.parquet'), flags)
+    expect(first).toMatchObject({meta: '123', l: ['1', 2], s: {k: '1'}, k: '1', va: '123'})
+  })
+
+  test('from a path into the objects of CSV', async () => {
+    const flags = {fields: json('meta', 'page', 'title'), map: {page: 'meta.page'}}
+    const [first] = await documentsOf('part.csv', 'title,meta\na,"{""page"":""12""}"\n', flags)
+    expect(first).toMatchObject({page: '12'})
+  })
+
+  test('but null without quotes is null', async () => {
+    const documents = await documentsOf('null.csv', 'title,meta\na,{}\nb,null\nc,"""null"""\n')
+    expect(documents).toEqual([{title: 'a', meta: {}}, {title: 'b'}, {title: 'c', meta: 'null'}])
+  })
+})

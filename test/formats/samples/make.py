@@ -6,6 +6,7 @@ import duckdb
 import numpy
 import openpyxl
 import pandas
+import pyarrow.parquet
 
 os.chdir(os.path.dirname(os.path.abspath(__file__)))
 vectors = numpy.array([[0.5, -1], [3, 0.125]], dtype='float32')
@@ -48,3 +49,9 @@ times = pd.DataFrame({'title': ['a b', 'c d'], 'at': pd.to_datetime(['2024-01-02
 written = times.to_parquet(use_deprecated_int96_timestamps=True, compression=None, store_schema=False)
 nanos = lambda value: value.to_bytes(8, 'little', signed=True)
 open('int96.parquet', 'wb').write(written.replace(nanos(10**9), nanos(-10**9)))
+
+values = ['"123"', '"true"', '"null"', '""', '"[1, 2]"', '"{\'a\': 1}"', '123', 'null', None, '"word"', '{"a":"1"}']
+columns = {'id': [str(at) for at in range(11)], 'meta': pyarrow.array(values, pyarrow.json_()), 'v': [[0.5, 1.0]] * 11}
+pyarrow.parquet.write_table(pyarrow.table(columns), 'json.parquet')
+duckdb.sql("""copy (select 'a' id, '"123"'::json meta, ['"1"'::json, '2'::json] l, {'k': '"1"'::json} s, '123'::variant va,
+  [0.5, 1]::float[] v union all select 'b', '"true"'::json, null, null, 5::variant, [0.5, 1]::float[]) to 'variant.parquet'""")

@@ -74,7 +74,7 @@ function jsonIn(cell: unknown, isTable: boolean): string | null {
   if (cell instanceof Decimal) return cell.text
   if (ArrayBuffer.isView(cell)) return jsonIn(Array.from(cell as Float64Array), isTable)
   const isWritten = isTable && typeof cell === 'string'
-  const isJson = isWritten && jsonOrNull(cell) !== null
+  const isJson = isWritten && (cell.trim() === 'null' || jsonOrNull(cell) !== null)
   const text = isJson ? cell : stringifyJson(isWritten ? (writtenStructure(cell) ?? cell) : cell)
   return bounded(text, limits.json.max)
 }

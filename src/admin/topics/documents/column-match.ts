@@ -8,7 +8,7 @@ import {isObject, ownField} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {type CodedError, misuse} from '../../../errors/coded-error.js'
-import type {FileFormat, Row} from '../../../formats/row-source.js'
+import type {Row, RowSource} from '../../../formats/row-source.js'
 import type {DocumentField, DocumentSchema} from './document-schema.js'
 import type {ImportOptions} from './import-options.js'
 import {writtenStructure} from './written-list.js'
@@ -145,25 +145,28 @@ export function fieldNames(columns: readonly string[]): string[] {
 }
 
 /** Puts a column before those of the file for each path that `map` names. The columns of JSON grow while it is read. */
-export function withPaths(columns: readonly string[], map: ImportOptions['map'], format: FileFormat) {
+export function withPaths(source: Pick<RowSource, 'format' | 'columns' | 'valueColumns'>, map: ImportOptions['map']) {
+  const {format, columns, valueColumns = []} = source
   const paths = [...new Set(map.values())].flatMap((name) => {
     const at = columns.includes(name) ? -1 : columns.findIndex((column) => name.startsWith(`${column}.`))
     return at < 0 ? [] : [{name, at, keys: name.slice((columns[at] ?? '').length + 1).split('.')}]
   })
-  const partOf = (cell: unknown, keys: readonly string[]) =>
+  const hasValues = (column: string) =>
+    format.startsWith('json') || valueColumns.includes(column) || paths.some(({name}) => name === column)
+  const partOf = (cells: readonly unknown[], {at, keys}: (typeof paths)[number]) =>
     keys.reduce(
       (value, key) => (isObject(value) ? ownField(value, key) : Array.isArray(value) ? value[Number(key)] : undefined),
-      typeof cell === 'string' && !format.startsWith('json') ? writtenStructure(cell) : cell,
+      typeof cells[at] === 'string' && !hasValues(columns[at] ?? '') ? writtenStructure(cells[at]) : cells[at],
     )
   return {
+    /** Whether the cells of a column are values already. In another column, a text may be JSON itself. */
+    hasValues,
     /** The paths at which none of the rows has a value. They are probably mistyped. */
     missingIn: (rows: readonly Row[]) =>
-      paths
-        .filter(({at, keys}) => rows.every(({cells}) => partOf(cells[at], keys) === undefined))
-        .map(({name}) => name),
+      paths.filter((path) => rows.every(({cells}) => partOf(cells, path) === undefined)).map(({name}) => name),
     columns: () => [...paths.map(({name}) => name), ...columns],
     cellsOf: (cells: readonly unknown[]) =>
-      paths.length === 0 ? cells : [...paths.map(({at, keys}) => partOf(cells[at], keys)), ...cells],
+      paths.length === 0 ? cells : [...paths.map((path) => partOf(cells, path)), ...cells],
   }
 }
 

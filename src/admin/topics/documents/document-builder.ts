@@ -52,15 +52,14 @@ export function builderFor(
   options: ImportOptions,
   writeVector: VectorWriter = vectorArray,
 ): DocumentBuilder {
-  const {format, usesSemicolons = false} = file.source
-  const paths = withPaths(file.source.columns, options.map, format)
+  const paths = withPaths(file.source, options.map)
   let columns = paths.columns()
   const vectorField = fieldOfVectors(schema, options, columns)
   const match = matchColumns(schema, columns, options, vectorField)
   const head = file.head
     .filter(({fault}) => fault === undefined)
     .map((row) => ({...row, cells: paths.cellsOf(row.cells)}))
-  const conventions = conventionsOf(writtenCells(head, columns, match), options, usesSemicolons)
+  const conventions = conventionsOf(writtenCells(head, columns, match), options, file.source.usesSemicolons ?? false)
   /** By column. Filled on first use, because JSON gets further columns while it is read. */
   const placements: Placement[] = []
   /** The vectors whose elements are in columns of their own. */
@@ -72,7 +71,7 @@ export function builderFor(
     if (use.type === 'id' || use.type === 'skip') return use
     const {field} = use
     if (use.type === 'field') {
-      const read = cellReader(field, conventions, writeVector, !format.startsWith('json'))
+      const read = cellReader(field, conventions, writeVector, !paths.hasValues(column))
       return {type: 'value', key: JSON.stringify(field.name), read, choosesRange: field.name === schema.ranges?.field}
     }
     const elements = elementsByField.get(field) ?? new Array<number | null>(field.dimension).fill(null)

@@ -146,7 +146,7 @@ export function spaceForVearch({indexes = [], ...space}: ProposedSpace): Propose
 
 /** The columns that become fields, and the vectors that are spread over numbered columns. */
 function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: ProposalInput) {
-  const paths = withPaths(own, map, format)
+  const paths = withPaths({columns: own, format}, map)
   const columns = paths.columns()
   const rows = all.filter(({fault}) => fault === undefined).map(({cells}) => paths.cellsOf(cells))
   const mapped = new Map([...map].map(([field, column]) => [column.replace(/\*$/, ''), field]))
