@@ -45,7 +45,7 @@ duckdb.sql("""copy (from (values ('a b', 'infinity'::timestamp, '-infinity'::dat
   t(title, until, day)) to 'endless.parquet'""")
 
 # The second time of day becomes negative, as Spark writes it after an overflow.
-times = pd.DataFrame({'title': ['a b', 'c d'], 'at': pd.to_datetime(['2024-01-02 00:00:00', '2024-01-02 00:00:01'])})
+times = pandas.DataFrame({'title': ['a b', 'c d'], 'at': pandas.to_datetime(['2024-01-02 00:00:00', '2024-01-02 00:00:01'])})
 written = times.to_parquet(use_deprecated_int96_timestamps=True, compression=None, store_schema=False)
 nanos = lambda value: value.to_bytes(8, 'little', signed=True)
 open('int96.parquet', 'wb').write(written.replace(nanos(10**9), nanos(-10**9)))
