@@ -17,27 +17,24 @@ export interface EncodedFile {
   readonly guardsFormulas: boolean
 }
 
-export function hasFormulaGuard({path, format, guardsFormulas}: EncodedFile): boolean {
-  return guardsFormulas && ['csv', 'tsv'].includes(format ?? formatNamed(path) ?? '')
+const formatOf = ({path, format}: EncodedFile) => format ?? formatNamed(path) ?? 'jsonl'
+
+export function hasFormulaGuard(file: EncodedFile): boolean {
+  return file.guardsFormulas && ['csv', 'tsv'].includes(formatOf(file))
 }
 
 /** `state` is that of an interrupted export. Errors: USAGE. */
-export async function fileEncoder(
-  {path, format: named, guardsFormulas}: EncodedFile,
-  columns: readonly EncodedColumn[],
-  state: Buffer | null,
-): Promise<FileEncoder> {
-  const format = named ?? formatNamed(path) ?? 'jsonl'
-  const encoder = await encoderOf(format, columns, state, guardsFormulas)
-  return /\.gz$/i.test(path) ? packedEncoder(encoder) : encoder
+export async function fileEncoder(file: EncodedFile, columns: readonly EncodedColumn[], state: Buffer | null) {
+  const encoder = await encoderOf(file, columns, state)
+  return /\.gz$/i.test(file.path) ? packedEncoder(encoder) : encoder
 }
 
 async function encoderOf(
-  format: FileFormat,
+  file: EncodedFile,
   columns: readonly EncodedColumn[],
   state: Buffer | null,
-  guardsFormulas: boolean,
 ): Promise<FileEncoder> {
+  const format = formatOf(file)
   const types = new Map(columns.map(({name, type}) => [name, type]))
   const objectOf = (document: EncodedDocument) =>
     `{${Object.entries(document).map(([name, value]) => `${JSON.stringify(name)}:${jsonOf(value, types.get(name))}`)}}`
@@ -64,10 +61,8 @@ async function encoderOf(
       const sign = format === 'csv' ? ',' : '\t'
       const cell = (value: unknown, at: number) => {
         if (value === null) return ''
-        return cellOf(
-          typeof value !== 'string' ? jsonOf(value, columns[at]?.type) : guardsFormulas ? guarded(value) : value,
-          sign,
-        )
+        if (typeof value !== 'string') return cellOf(jsonOf(value, columns[at]?.type), sign)
+        return cellOf(file.guardsFormulas ? guarded(value) : value, sign)
       }
       const line = (values: readonly unknown[]) => `${values.map(cell).join(sign)}\n`
       const document = (each: EncodedDocument) => line(columns.map((column) => tableValue(each, column)))

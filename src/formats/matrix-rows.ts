@@ -20,17 +20,10 @@ export function matrixHeader({head, path}: FileBytes): NpyHeader {
   return header.shape.length === 2 ? header : {...header, shape: [1, header.shape[0] ?? 1]}
 }
 
-/** `onRows` is told how many rows were read. */
-export function matrixRows(
-  vectors: AsyncIterable<readonly unknown[]>,
-  onRows?: (rows: number) => void,
-): Pick<RowSource, 'columns' | 'pieces'> {
+export function matrixRows(vectors: AsyncIterable<readonly unknown[]>): Pick<RowSource, 'columns' | 'pieces'> {
   const pieces = async function* (): AsyncGenerator<Row[]> {
     let place = 0
-    for await (const piece of vectors) {
-      onRows?.(place + piece.length)
-      yield piece.map((vector) => ({place: ++place, cells: [vector]}))
-    }
+    for await (const piece of vectors) yield piece.map((vector) => ({place: ++place, cells: [vector]}))
   }
   return {columns: [matrixColumn], pieces: pieces()}
 }
@@ -62,11 +55,12 @@ export async function* npyCells(
 
 const blockMax = {rows: 4_096, bytes: 16 * 1024 * 1024}
 
-/** The vectors of a matrix that is stored column by column, in blocks of rows. */
+/** The vectors of a matrix that is stored column by column, in blocks of rows. `onRead` gets the share that was read. */
 export async function* npyColumns(
   file: Pick<DiskFile, 'size' | 'read'>,
   path: string,
   {type, shape: [rows = 1, width = 1], start}: NpyHeader,
+  onRead?: (share: number) => void,
 ): AsyncGenerator<unknown[]> {
   const step = Math.min(blockMax.rows, Math.ceil(blockMax.bytes / (width * type.bytes)))
   const surplus = (await file.size()) - (start + rows * width * type.bytes)
@@ -80,6 +74,7 @@ export async function* npyColumns(
         vector[column] = type.read(part, row * type.bytes)
       })
     }
+    onRead?.((first + block.length) / rows)
     yield block
   }
 }

@@ -75,8 +75,8 @@ async function rowsOf(
     case 'npy': {
       const header = matrixHeader(file)
       if (!header.isByColumns) return {format, bytes, close, hasLines: false, ...matrixRows(npyCells(file, header))}
-      const onRows = (rows: number) => (bytes.read = Math.round(((bytes.total ?? 0) * rows) / (header.shape[0] ?? 1)))
-      return fromWholeFile((whole) => ({format, ...matrixRows(npyColumns(whole, path, header), onRows)}))
+      const onRead = (share: number) => (bytes.read = Math.round((bytes.total ?? 0) * share))
+      return fromWholeFile((whole) => ({format, ...matrixRows(npyColumns(whole, path, header, onRead))}))
     }
     case 'fvecs':
     case 'ivecs':
@@ -86,7 +86,7 @@ async function rowsOf(
       return fromWholeFile((whole) => archiveRows(whole, file, options))
     case 'parquet': {
       const {parquetRows} = await import('./parquet-rows.js')
-      return {format, ...(await fromWholeFile((whole) => parquetRows(whole, path, bytes)))}
+      return {format, ...(await fromWholeFile((whole) => parquetRows(whole, file)))}
     }
   }
 }

@@ -17,6 +17,7 @@ import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
 import {CodedError, misuse} from '../errors/coded-error.js'
 import {jsonColumnsNote} from './encoder.js'
+import type {FileBytes} from './file-bytes.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {parquetValues} from './parquet-values.js'
 import type {Row, RowSource} from './row-source.js'
@@ -29,11 +30,12 @@ const groupBytesMax = 1024 ** 3
 
 const unnamedIndex = '__index_level_0__'
 
-export type ParquetRows = Pick<RowSource, 'columns' | 'jsonColumns' | 'valueColumns' | 'pieces'>
+type ParquetRows = Pick<RowSource, 'columns' | 'jsonColumns' | 'valueColumns' | 'pieces'>
 
-/** Errors call the file `path`. `bytes.read` follows the rows. Errors: USAGE. */
-export async function parquetRows(file: DiskFile, path: string, bytes: RowSource['bytes']): Promise<ParquetRows> {
-  const buffer = bufferOf(file, await file.size())
+/** `whole` has the unpacked bytes of `file`, whose `bytes.read` follows the rows. Errors: USAGE. */
+export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<ParquetRows> {
+  const {path} = file
+  const buffer = bufferOf(whole, await whole.size())
   if (new TextDecoder().decode(await buffer.slice(Math.max(0, buffer.byteLength - 4))) === 'PARE') throw encrypted(path)
   const metadata = await parquetMetadataAsync(buffer, {geoparquet: false}).catch(damaged(path))
   if (metadata.row_groups[0]?.columns.some((column) => column.crypto_metadata)) throw encrypted(path)
@@ -44,8 +46,8 @@ export async function parquetRows(file: DiskFile, path: string, bytes: RowSource
     .map(({name}) => name)
   const range = rangeIndexOf(noteOf(metadata, 'pandas'), metadata.num_rows)
   const index = range === null || columns.includes(range.name) ? null : range
-  const rest = pieces({path, buffer, metadata, columns, index, bytes})
-  const {value: first = []} = await rest.next()
+  const rest = pieces(file, buffer, metadata, index)
+  const first = (await rest.next()).value ?? []
   const labelsAt = (at: number) => first.map(({cells}) => cells[at])
   const names = (index === null ? columns : [...columns, index.name]).map((name, at) =>
     name === unnamedIndex ? indexName(columns, labelsAt(at)) : name,
@@ -63,19 +65,10 @@ function noteOf({key_value_metadata: notes}: FileMetaData, name: string): unknow
   return jsonOrNull(notes?.find(({key}) => key === name)?.value ?? null)
 }
 
-interface Opened {
-  readonly path: string
-  readonly buffer: AsyncBuffer
-  readonly metadata: FileMetaData
-  readonly columns: readonly string[]
-  /** Becomes the last column. */
-  readonly index: RangeIndex | null
-  readonly bytes: RowSource['bytes']
-}
-
-async function* pieces(opened: Opened): AsyncGenerator<Row[], undefined> {
-  const {path, buffer, columns, index, bytes} = opened
-  const {metadata, cellsOf} = parquetValues(opened.metadata)
+/** `index` becomes the last column. */
+async function* pieces({path, bytes}: FileBytes, buffer: AsyncBuffer, stored: FileMetaData, index: RangeIndex | null) {
+  const {metadata, cellsOf} = parquetValues(stored)
+  const columns = parquetSchema(metadata).children.map(({element}) => element.name)
   const rowsOfFile = Number(metadata.num_rows)
   let groupStart = 0
   for (const group of metadata.row_groups) {
@@ -93,9 +86,8 @@ async function* pieces(opened: Opened): AsyncGenerator<Row[], undefined> {
     for (let rowStart = groupStart; rowStart < groupEnd; rowStart += step) {
       const rowEnd = Math.min(rowStart + step, groupEnd)
       let found: readonly (readonly unknown[])[] = []
-      const range = {rowStart, rowEnd, useOffsetIndex: hasPageIndex}
-      const read = {file: buffer, metadata, compressors, parsers, columns: [...columns], ...range}
-      await parquetRead({...read, onComplete: (rows) => (found = rows)}).catch(damaged(path))
+      const read = {file: buffer, metadata, compressors, parsers, rowStart, rowEnd, useOffsetIndex: hasPageIndex}
+      await parquetRead({...read, columns, onComplete: (rows) => (found = rows)}).catch(damaged(path))
       bytes.read = Math.round(((bytes.total ?? 0) * rowEnd) / rowsOfFile)
       yield found.map((read, at): Row => {
         const row = cellsOf(read)
@@ -167,7 +159,7 @@ function damaged(path: string): (cause: unknown) => never {
 }
 
 /** pandas stores an index of evenly spaced integers, such as the ids 101, 102, 103, as a note in a Parquet file, not as a column. */
-export interface RangeIndex {
+interface RangeIndex {
   readonly name: string
   /** `row` counts from 0. */
   valueAt(row: number): bigint

@@ -147,8 +147,8 @@ async function writePages(run: ExportRun, start: ExportState, options: ExportOpt
   const {file, encoder, vectors, clock, pageAt, save} = run
   let {documents} = start
   if (start.bytes === 0) {
-    await file.append(await encoder.begin())
-    await vectors?.file.append(vectors.encoder.header(0))
+    await file.write(await encoder.begin())
+    await vectors?.file.write(vectors.encoder.header(0))
   }
   let savedAtMs = clock.nowMs()
   let next: Promise<DocumentPage> | null = pageAt(start.cursor)
@@ -169,13 +169,13 @@ async function writePages(run: ExportRun, start: ExportState, options: ExportOpt
     const state = encoder.state?.toString('base64') ?? null
     await save({...start, cursor: page.cursor, documents, bytes, vectorBytes, encoder: state})
   }
-  await file.append(await encoder.end())
-  await vectors?.file.replaceStart(vectors.encoder.header(documents))
+  await file.write(await encoder.end())
+  await vectors?.file.write(vectors.encoder.header(documents), 0)
   return documents
 }
 
 async function writePage({file, encoder, vectors}: ExportRun, documents: readonly DocumentRecord[]): Promise<void> {
-  if (vectors === null) return file.append(await encoder.add(documents))
+  if (vectors === null) return file.write(await encoder.add(documents))
   const {name} = vectors.field
   const lacking = documents.find((document) => document[name] === undefined)
   if (lacking !== undefined) {
@@ -183,8 +183,8 @@ async function writePage({file, encoder, vectors}: ExportRun, documents: readonl
     const hint = `--filter '${name} != null'`
     throw misuse(detail, hint)
   }
-  await file.append(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
-  await vectors.file.append(vectors.encoder.add(documents.map((document) => document[name] as readonly number[])))
+  await file.write(await encoder.add(documents.map(({[name]: _, ...rest}) => rest)))
+  await vectors.file.write(vectors.encoder.add(documents.map((document) => document[name] as readonly number[])))
 }
 
 /** A file that is written as `NAME.part`, and renamed when it is complete. */
@@ -210,13 +210,9 @@ class OutputFile {
     return new OutputFile(disk, path, file, closer(file), bytes)
   }
 
-  async append(bytes: Uint8Array): Promise<void> {
-    await this.file.write(bytes, this.bytes)
-    this.bytes += bytes.length
-  }
-
-  async replaceStart(bytes: Uint8Array): Promise<void> {
-    await this.file.write(bytes, 0)
+  async write(bytes: Uint8Array, position = this.bytes): Promise<void> {
+    await this.file.write(bytes, position)
+    this.bytes = Math.max(this.bytes, position + bytes.length)
   }
 
   sync(): Promise<void> {
