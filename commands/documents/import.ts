@@ -293,6 +293,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
         isChunks,
         embedded,
         searched: embed ?? [],
+        onNote: how.onNote,
       })
       for (const line of proposalLines(creation.space)) notify(line)
       requests = creation.requests

@@ -4,6 +4,8 @@ export const filesChinese: Readonly<Record<string, string>> = {
   'if the vectors are in a file of their own, add --vectors FILE; if in columns such as a1, a2, a3, add --map vector=a':
     '如果向量在单独的文件中，请加上 --vectors FILE；如果在 a1、a2、a3 这样的列中，请加上 --map vector=a',
   'the file has no vectors, and a space of Vearch needs them': '文件中没有向量，而 Vearch 的空间需要向量',
+  '{} may have JSON values, which {} changes; a field of the type json keeps them':
+    '{0} 可能含有 JSON 值，{1} 类型会改变这些值；json 类型的字段可以原样保存',
   '{} has nested values, for which Vearch has no type': '{0} 含有嵌套的值，Vearch 没有对应的类型',
   'name its parts and leave out the rest: --map {} --skip {}':
     '请指定其中的各部分，并略过其余内容：--map {0} --skip {1}',

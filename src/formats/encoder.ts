@@ -1,11 +1,28 @@
+import {FieldType} from '../entity/field.js'
 import {stringifyJson} from '../entity/json.js'
+
+/** As a schema names them. */
+export const columnTypes = {
+  [FieldType.string]: 'string',
+  [FieldType.int]: 'integer',
+  [FieldType.long]: 'long',
+  [FieldType.float]: 'float',
+  [FieldType.double]: 'double',
+  [FieldType.date]: 'date',
+  [FieldType.stringArray]: 'string_array',
+  [FieldType.vector]: 'vector',
+  [FieldType.bool]: 'bool',
+  [FieldType.json]: 'json',
+} as const
 
 export interface EncodedColumn {
   readonly name: string
-  readonly type: 'text' | 'texts' | 'integer' | 'long' | 'float' | 'double' | 'date' | 'vector' | 'bool' | 'json'
+  readonly type: (typeof columnTypes)[FieldType]
 }
 
-/** The key of the note in a Parquet file that lists the columns of the type `json`. */
+/** The key of the note in a Parquet file that has the type of each column. */
+export const typesNote = 'vearchctl.types'
+/** Earlier versions write and read only this one, which lists the columns of the type `json`. */
 export const jsonColumnsNote = 'vearchctl.json_columns'
 
 /** The value for a cell of a table, where JSON is its text. */

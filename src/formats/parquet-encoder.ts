@@ -4,7 +4,7 @@ import {deserialize, serialize} from 'node:v8'
 import type {SchemaElement} from 'hyparquet'
 import {ByteWriter, ParquetWriter} from 'hyparquet-writer'
 import {parseDate} from '../entity/date.js'
-import {type EncodedColumn, type FileEncoder, jsonColumnsNote, tableValue} from './encoder.js'
+import {type EncodedColumn, type FileEncoder, jsonColumnsNote, tableValue, typesNote} from './encoder.js'
 import {addChecksums} from './parquet-checksums.js'
 
 type Written = Pick<ParquetWriter, 'row_groups' | 'num_rows' | 'pendingIndexes'> & {readonly offset: number}
@@ -19,7 +19,10 @@ export class ParquetEncoder implements FileEncoder {
   ) {
     const schema = [{name: 'root', num_children: columns.length}, ...columns.flatMap(elementsOf)]
     const jsonColumns = columns.filter(({type}) => type === 'json').map(({name}) => name)
-    const kvMetadata = [{key: jsonColumnsNote, value: JSON.stringify(jsonColumns)}]
+    const kvMetadata = [
+      {key: jsonColumnsNote, value: JSON.stringify(jsonColumns)},
+      {key: typesNote, value: JSON.stringify(Object.fromEntries(columns.map(({name, type}) => [name, type])))},
+    ]
     // writes the first bytes of the file
     this.#writer = new ParquetWriter({writer: this.#bytes, schema, kvMetadata, createdBy: 'vearchctl'})
     if (state === null) return
@@ -64,9 +67,9 @@ export class ParquetEncoder implements FileEncoder {
 /** For a list, the type of its elements. */
 const storedTypes: Readonly<Record<EncodedColumn['type'], Partial<SchemaElement>>> = {
   bool: {type: 'BOOLEAN'},
-  text: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
+  string: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
   json: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
-  texts: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
+  string_array: {type: 'BYTE_ARRAY', converted_type: 'UTF8'},
   vector: {type: 'FLOAT'},
   integer: {type: 'INT32'},
   long: {type: 'INT64'},
@@ -76,7 +79,7 @@ const storedTypes: Readonly<Record<EncodedColumn['type'], Partial<SchemaElement>
 }
 
 function elementsOf({name, type}: EncodedColumn): SchemaElement[] {
-  if (type !== 'texts' && type !== 'vector') return [{name, repetition_type: 'OPTIONAL', ...storedTypes[type]}]
+  if (type !== 'string_array' && type !== 'vector') return [{name, repetition_type: 'OPTIONAL', ...storedTypes[type]}]
   return [
     {name, repetition_type: 'OPTIONAL', converted_type: 'LIST', num_children: 1},
     {name: 'list', repetition_type: 'REPEATED', num_children: 1},

@@ -16,7 +16,7 @@ import {isObject, jsonOrNull, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
 import {CodedError, misuse} from '../errors/coded-error.js'
-import {jsonColumnsNote} from './encoder.js'
+import {jsonColumnsNote, typesNote} from './encoder.js'
 import type {FileBytes} from './file-bytes.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {parquetValues} from './parquet-values.js'
@@ -30,7 +30,7 @@ const groupBytesMax = 1024 ** 3
 
 const unnamedIndex = '__index_level_0__'
 
-type ParquetRows = Pick<RowSource, 'columns' | 'jsonColumns' | 'valueColumns' | 'pieces'>
+type ParquetRows = Pick<RowSource, 'columns' | 'types' | 'valueColumns' | 'pieces'>
 
 /** `whole` has the unpacked bytes of `file`, whose `bytes.read` follows the rows. Errors: USAGE. */
 export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<ParquetRows> {
@@ -56,8 +56,13 @@ export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<Par
     yield first.splice(0)
     yield* rest
   }
-  const noted = noteOf(metadata, jsonColumnsNote)
-  return {columns: distinct(names), jsonColumns: Array.isArray(noted) ? noted : [], valueColumns, pieces: all()}
+  return {columns: distinct(names), types: typesIn(metadata), valueColumns, pieces: all()}
+}
+
+function typesIn(metadata: FileMetaData): Map<string, string> {
+  const [types, json] = [noteOf(metadata, typesNote), noteOf(metadata, jsonColumnsNote)]
+  if (isObject(types)) return new Map(Object.entries(types).map(([name, type]) => [name, String(type)]))
+  return new Map(Array.isArray(json) ? json.map((name) => [name, 'json']) : [])
 }
 
 /** Null if the file has no such note, or if it is not JSON. */

@@ -31,8 +31,8 @@ export interface RowSource {
   readonly usesSemicolons?: boolean
   /** JSON has no header: there, names are added while rows are read. */
   readonly columns: readonly string[]
-  /** The columns whose texts are JSON, if the file says so. */
-  readonly jsonColumns?: readonly string[]
+  /** By column, the type of the field that it was exported from, if the file says so. */
+  readonly types?: ReadonlyMap<string, string>
   /** The columns of a table that have values, as all of JSON do: a text in them is a text, whatever it looks like. */
   readonly valueColumns?: readonly string[]
   /** Pieces of rows, each small enough to be held in memory. To be read once. */

@@ -108,7 +108,7 @@ describe('Parquet', () => {
 
   test('an export has checksums, and a changed byte in any of its columns is found', async () => {
     const columns = [
-      {name: 'same', type: 'text'},
+      {name: 'same', type: 'string'},
       {name: 'v', type: 'vector'},
     ] as const
     // The vectors of the first part need two pages, and so an index of pages.
@@ -188,8 +188,8 @@ test.each(['csv', 'tsv', 'json', 'jsonl', 'parquet'])(
   async (format) => {
     const lists = [[], [''], ['', ''], []]
     const columns = [
-      {name: '_id', type: 'text'},
-      {name: 'tags', type: 'texts'},
+      {name: '_id', type: 'string'},
+      {name: 'tags', type: 'string_array'},
     ] as const
     // A row group of Parquet may have no element at all.
     const parts = [lists, [[]]].map((part) => part.map((tags) => ({_id: 'a', tags})))
@@ -209,7 +209,7 @@ test.each(['csv', 'tsv', 'json', 'jsonl', 'parquet'])(
 
 describe('the formula guard', () => {
   const columns = [
-    {name: '=t', type: 'text'},
+    {name: '=t', type: 'string'},
     {name: 'n', type: 'double'},
   ] as const
   const documents = ['=1+1', '-5', '@a', '\tx', "'+1", "'tis"].map((text) => ({'=t': text, n: -1.5}))
@@ -238,7 +238,7 @@ describe('the formula guard', () => {
       path,
       await written(
         path,
-        names.map((name) => ({name, type: 'text'})),
+        names.map((name) => ({name, type: 'string'})),
         [all],
       ),
     )

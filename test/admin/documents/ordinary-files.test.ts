@@ -2,6 +2,7 @@
 import {mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {parquetWriteBuffer} from 'hyparquet-writer'
 import {afterAll, describe, expect, test} from 'vitest'
 import {builderFor} from '../../../src/admin/topics/documents/document-builder.js'
 import {documentFields} from '../../../src/admin/topics/documents/document-schema.js'
@@ -13,6 +14,7 @@ import {parseJson} from '../../../src/entity/json.js'
 import {systemDisk} from '../../../src/env/disk.js'
 import type {Env} from '../../../src/env/env.js'
 import {systemRandom} from '../../../src/env/random.js'
+import type {EncodedColumn} from '../../../src/formats/encoder.js'
 import {fileEncoder} from '../../../src/formats/file-encoder.js'
 import {plainReading, type ReadingOptions} from '../../../src/formats/row-source.js'
 
@@ -37,7 +39,9 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
   }
   const file = await openFile({disk: systemDisk, random: systemRandom} as Env, path, options.reading, null)
   await file.close()
+  const notes: string[] = []
   const space = proposeSpace({
+    onNote: (note) => notes.push(String(note)),
     ...options,
     ...file.source,
     space: 'items',
@@ -60,7 +64,7 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
     return Object.fromEntries(entries.filter(([key, value]) => value !== null && !(key === '_id' && value === '')))
   })
   const faultyFields = file.head.map((row) => Object(build(row, '', null)).field)
-  return {space, documents, faultyFields, wider: Object.fromEntries(neededTypes({file, schema, options}))}
+  return {space, notes, documents, faultyFields, wider: Object.fromEntries(neededTypes({file, schema, options}))}
 }
 
 const documentsOf = async (...of: Parameters<typeof imported>) => (await imported(...of)).documents
@@ -377,7 +381,7 @@ test('the hint quotes a column with an apostrophe for the shell', async () => {
 })
 
 describe('an exported json field is proposed as one', () => {
-  async function exported(name: string, type: 'json' | 'text', values: readonly unknown[]) {
+  async function exported(name: string, type: 'json' | 'string', values: readonly unknown[]) {
     const columns = [
       {name: 'meta', type},
       {name: 'v', type: 'vector'},
@@ -394,6 +398,7 @@ describe('an exported json field is proposed as one', () => {
       [{a: 1}, {b: [2n ** 60n]}],
       [{a: 1}, 'text', '12', '', -5, true, null],
       [['a'], 'b'],
+      [['a'], 'n/a'],
       [{}, 5],
     ])
       expect(await exported(`mixed.${ending}`, 'json', values)).toEqual(['json', values])
@@ -407,12 +412,12 @@ describe('an exported json field is proposed as one', () => {
   )
 
   test('and a string field is not', async () => {
-    expect(await exported('texts.parquet', 'text', ['{"a": 1}'])).toEqual(['string', ['{"a": 1}']])
+    expect(await exported('texts.parquet', 'string', ['{"a": 1}'])).toEqual(['string', ['{"a": 1}']])
     for (const values of [
       ['{"a": 1}', 'a word'],
       ['"Yes"', '"No"'],
     ])
-      expect(await exported('texts.csv', 'text', values)).toEqual(['string', values])
+      expect(await exported('texts.csv', 'string', values)).toEqual(['string', values])
   })
 })
 
@@ -442,5 +447,60 @@ describe('a json field gets a text that looks like another value', () => {
   test('but null without quotes is null', async () => {
     const documents = await documentsOf('null.csv', 'title,meta\na,{}\nb,null\nc,"""null"""\n')
     expect(documents).toEqual([{title: 'a', meta: {}}, {title: 'b'}, {title: 'c', meta: 'null'}])
+  })
+})
+
+describe('the space for an export', () => {
+  async function again(name: string, columns: readonly EncodedColumn[], documents: Record<string, unknown>[]) {
+    const encoder = await fileEncoder({path: name, format: null, guardsFormulas: true}, columns, null)
+    return imported(name, Buffer.concat([await encoder.begin(), await encoder.add(documents), await encoder.end()]))
+  }
+
+  test('to Parquet has the types of its fields, whatever the values look like', async () => {
+    const fields: [string, EncodedColumn['type'], unknown][] = [
+      ['day', 'string', '2024-04-01'],
+      ['open', 'string', '01/02/2024'],
+      ['features', 'string', '[1.5, 2]'],
+      ['values', 'string_array', ['1', '2']],
+      ['stock', 'integer', 1],
+      ['count', 'double', 2],
+      ['early', 'date', '1677-12-01T00:00:00Z'],
+      ['v0', 'float', 0.5],
+      ['v1', 'float', 1.5],
+      ['v2', 'float', 2.5],
+      ['v3', 'float', 3.5],
+      ['colour', 'vector', [1, 2]],
+      ['embedding', 'vector', [0.5, 1, 2]],
+    ]
+    const columns = fields.map(([name, type]) => ({name, type}))
+    const document = Object.fromEntries(fields.map(([name, , value]) => [name, value]))
+    const {space, documents, notes} = await again('typed.parquet', columns, [document])
+    expect(space.fields).toMatchObject(columns)
+    expect([documents, notes]).toEqual([[document], []])
+  })
+
+  test('to Parquet by an earlier version has its json fields', async () => {
+    const columnData = ['meta', 'title'].map((name) => ({name, data: ['"1"']}))
+    const file = parquetWriteBuffer({columnData, kvMetadata: [{key: 'vearchctl.json_columns', value: '["meta"]'}]})
+    expect(await documentsOf('earlier.parquet', new Uint8Array(file))).toEqual([{meta: '1', title: '"1"'}])
+  })
+
+  test.each<[string, unknown[], number]>([
+    ['csv', ['a', 'b'], 1],
+    ['csv', [true, 1], 1],
+    ['jsonl', ['a', 1], 1],
+    ['jsonl', ['1', 1], 1],
+    ['jsonl', ['a', 'b'], 0],
+    ['jsonl', [1, 2n ** 60n], 0],
+    ['csv', [1, 2.5], 0],
+    ['csv', [{}, 'a'], 0],
+  ])('to .%s says whether it changes a json field: %#', async (ending, values, count) => {
+    const columns = [
+      {name: 'meta', type: 'json'},
+      {name: 'v', type: 'vector'},
+    ] as const
+    const documents = values.map((meta) => ({meta, v: [0.5, 1]}))
+    const {notes} = await again(`scalars.${ending}`, columns, documents)
+    expect(notes).toEqual(Array(count).fill(expect.stringContaining('meta may have JSON values')))
   })
 })

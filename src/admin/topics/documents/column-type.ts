@@ -29,7 +29,7 @@ export const snakeCase = (name: string) => name.replace(/(?<=\p{Ll})(?=\p{Lu})/g
 export function columnType({name, cells: all, isWritten}: SampledColumn, decimal: DecimalSign | null): string {
   const cells = all.filter((cell) => !standsForNothing(cell))
   if (cells.length === 0) return 'string'
-  const structure = structureType(cells, isWritten)
+  const structure = structureType(isWritten ? cells : all, isWritten)
   if (structure !== null) return structure
   const isText = (cell: unknown) => typeof cell === 'string'
   if (cells.every((cell) => (isWritten || !isText(cell)) && /^\s*(?:true|false)\s*$/i.test(String(cell)))) return 'bool'
@@ -38,6 +38,15 @@ export function columnType({name, cells: all, isWritten}: SampledColumn, decimal
     cells.some(isCode) || (cells.some(isText) && (codeName.test(words) || (!isWritten && cells.every(isText))))
   if (!areCodes && mostly(cells, isNumber)) return numberType(cells.filter(isNumber), decimal, countName.test(words))
   return mostly(cells, isDate) ? 'date' : 'string'
+}
+
+/** Whether it has values of several types, or is JSON with texts in quotes, as an exported `json` field of scalars is. */
+export function mayBeJson({cells, isWritten}: SampledColumn): boolean {
+  const values = cells
+    .filter((cell) => !standsForNothing(cell))
+    .map((cell) => (isWritten ? jsonOrNull(String(cell)) : cell))
+  const kinds = new Set(values.map((value) => (isNumberCell(value) ? 'number' : typeof value)))
+  return !values.includes(null) && (kinds.size > 1 || (isWritten && kinds.has('string')))
 }
 
 /** The decimal sign that any column of numbers proves. */

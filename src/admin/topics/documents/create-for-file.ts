@@ -1,5 +1,5 @@
 import {isObject, stringifyJson} from '../../../entity/json.js'
-import {joined, sentence} from '../../../entity/sentence.js'
+import {joined, sentence, type Text} from '../../../entity/sentence.js'
 import {misuse, tolerating} from '../../../errors/coded-error.js'
 import {objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
@@ -34,20 +34,21 @@ export interface CreationWish {
   readonly searched: readonly string[]
   /** The field for the vectors of `--embed`; null without it. */
   embedded(fields: readonly DocumentField[]): Promise<ProposedField | null>
+  onNote(note: Text): void
 }
 
 /** The requests that create a space for the file, and its db if it does not exist. Errors: USAGE; those of `embedded`. */
 export async function creationFor(
   session: Session,
   calls: MasterCalls,
-  {file, into, options, isChunks, searched, embedded}: CreationWish,
+  {file, into, options, isChunks, searched, embedded, onNote}: CreationWish,
 ): Promise<{readonly space: ProposedSpace; readonly requests: readonly MasterRequest[]}> {
   const {map, skip, decimal} = options
   const {data} = await calls.get('/servers')
   const servers = objectsIn(data, 'servers')
   const ofRows = proposeSpace({
     ...file.source,
-    ...{space: into.space, path: file.path, rows: file.head, map, skip, decimal, searched},
+    ...{space: into.space, path: file.path, rows: file.head, map, skip, decimal, searched, onNote},
     vectors: await vectorSample(session, options),
     servers: Math.max(1, servers.length),
   })

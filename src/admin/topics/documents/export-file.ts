@@ -14,7 +14,7 @@ import {sentence} from '../../../entity/sentence.js'
 import type {Clock} from '../../../env/clock.js'
 import type {Disk, DiskFile} from '../../../env/disk.js'
 import {CodedError, misuse, notFound, refused, toCodedError} from '../../../errors/coded-error.js'
-import type {EncodedColumn, FileEncoder} from '../../../formats/encoder.js'
+import {columnTypes, type EncodedColumn, type FileEncoder} from '../../../formats/encoder.js'
 import {closer} from '../../../formats/file-bytes.js'
 import {type EncodedFile, fileEncoder, hasFormulaGuard} from '../../../formats/file-encoder.js'
 import {VectorEncoder} from '../../../formats/vector-encoder.js'
@@ -78,8 +78,8 @@ export async function exportFile(session: Session, opened: OpenSpace, options: E
   const separate = vectorsPath === null ? null : {path: vectorsPath, field: onlyVectorField(fields)}
   const inFile = fields.filter((each) => each !== separate?.field)
   const columns: EncodedColumn[] = [
-    {name: '_id', type: 'text'},
-    ...inFile.map(({name, type}) => ({name, type: columnTypes[type] ?? 'text'})),
+    {name: '_id', type: 'string'},
+    ...inFile.map(({name, type}) => ({name, type: columnTypes[type]})),
   ]
   const selection: Selection = {filters, fields: ['_id', ...fields.map(({name}) => name)], hasVectors: true}
   const digest = createHash('sha256')
@@ -258,18 +258,6 @@ function onlyVectorField(fields: readonly DocumentField[]): DocumentField {
     sentence`--vectors takes one vector field, and ${vectors.length} are exported`,
     sentence`choose the fields with --fields`,
   )
-}
-
-const columnTypes: Readonly<Record<number, EncodedColumn['type']>> = {
-  [FieldType.int]: 'integer',
-  [FieldType.long]: 'long',
-  [FieldType.float]: 'float',
-  [FieldType.double]: 'double',
-  [FieldType.date]: 'date',
-  [FieldType.stringArray]: 'texts',
-  [FieldType.vector]: 'vector',
-  [FieldType.bool]: 'bool',
-  [FieldType.json]: 'json',
 }
 
 /** An export may have been killed between the renames of its two files. */

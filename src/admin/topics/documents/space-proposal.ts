@@ -5,13 +5,13 @@
 
 import type {IndexSpec} from '../../../entity/field.js'
 import {tally} from '../../../entity/maps.js'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {misuse} from '../../../errors/coded-error.js'
 import type {FileFormat, Row} from '../../../formats/row-source.js'
 import {elementIn, isNumberCell, standsForNothing} from './cell-value.js'
 import {fieldNames, idColumn, numbered, withPaths} from './column-match.js'
-import {columnType, provedSign, type SampledColumn, snakeCase} from './column-type.js'
+import {columnType, mayBeJson, provedSign, type SampledColumn, snakeCase} from './column-type.js'
 import type {ImportOptions} from './import-options.js'
 import {isShortened, withNumbers, writtenVector} from './written-list.js'
 
@@ -41,11 +41,12 @@ export interface ProposalInput extends Pick<ImportOptions, 'map' | 'skip' | 'dec
   readonly path: string
   readonly format?: FileFormat
   readonly columns: readonly string[]
-  readonly jsonColumns?: readonly string[]
+  readonly types?: ReadonlyMap<string, string>
   readonly rows: readonly Row[]
   /** The first vectors of a file of their own, and the field that they are for. */
   readonly vectors: {readonly field: string; readonly sample: readonly ArrayLike<unknown>[]} | null
   readonly servers: number
+  onNote?(note: Text): void
 }
 
 /** Longer texts are not what people filter by. */
@@ -70,21 +71,23 @@ export function proposeSpace(input: ProposalInput): ProposedSpace {
   if (first?.fault !== undefined && input.rows.every(({fault}) => fault !== undefined))
     throw misuse(sentence`no row of ${path} can be read; of the first: ${first.fault}`)
   const {columns, spread} = sampledColumns(input)
-  const isJson = ({column}: {column: string}) => input.jsonColumns?.includes(column) === true
-  const lists = columns.map((column) => (isJson(column) ? null : vectorsIn(column, path)))
+  const lists = columns.map((column) => vectorsIn(column, path, input.types?.get(column.column)))
   const others = [...spread, ...(vectors === null ? [] : [vectorField(vectors.field, vectors.sample)])]
   const longest = Math.max(0, ...lists.map((list) => list?.[0]?.length ?? 0), ...others.map((each) => each.dimension))
   const decimal = input.decimal ?? provedSign(columns)
   const indexes: (ProposedIndex & {field_name: string})[] = []
   const fields = columns.map((column, at): ProposedField => {
     const {name, cells, hasGaps} = column
+    const declared = input.types?.get(column.column)
     const list = lists[at] ?? []
     const length = list[0]?.length ?? 0
-    if (length > 0 && (namesVector(name) || length >= Math.min(longest, unnamedDimensionMin))) {
-      return {...vectorField(name, list), ...(hasGaps ? {nullable: true} : {})}
-    }
+    const isVector = declared === 'vector' || namesVector(name) || length >= Math.min(longest, unnamedDimensionMin)
+    if (length > 0 && isVector) return {...vectorField(name, list), ...(hasGaps ? {nullable: true} : {})}
     const isSearched = input.searched?.includes(name) === true
-    const type = isSearched ? 'string' : isJson(column) ? 'json' : columnType(column, decimal)
+    // Without values, a vector has no dimension.
+    const type = isSearched ? 'string' : declared && declared !== 'vector' ? declared : columnType(column, decimal)
+    if (type !== 'json' && mayBeJson(column))
+      input.onNote?.(sentence`${name} may have JSON values, which ${type} changes; a field of the type json keeps them`)
     // A later gap would otherwise be stored as 0, or as a date in 1970.
     const field = {name, type, nullable: true} as const
     if (!field.type.startsWith('string'))
@@ -145,7 +148,7 @@ export function spaceForVearch({indexes = [], ...space}: ProposedSpace): Propose
 }
 
 /** The columns that become fields, and the vectors that are spread over numbered columns. */
-function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: ProposalInput) {
+function sampledColumns({columns: own, rows: all, map, skip, format = 'csv', types}: ProposalInput) {
   const paths = withPaths({columns: own, format}, map)
   const columns = paths.columns()
   const rows = all.filter(({fault}) => fault === undefined).map(({cells}) => paths.cellsOf(cells))
@@ -161,7 +164,8 @@ function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: Pr
     const isNamed =
       mapped.has(stem) || ((namesVector(stem) || elementName.test(stem)) && parts.length >= (stem.length === 1 ? 4 : 2))
     if (whole.length * 2 <= sample.length || parts.length < (isNamed ? 2 : unnamedDimensionMin)) return []
-    if (!mapped.has(stem) && !isMatrix(whole, isNamed ? 2 : integerColumnsMin)) return []
+    if (!mapped.has(stem) && (types?.has(parts[0] ?? '') || !isMatrix(whole, isNamed ? 2 : integerColumnsMin)))
+      return []
     for (const part of parts) elements.add(part)
     return [vectorField(mapped.get(stem) ?? (fieldNames([stem || 'vector'])[0] as string), whole)]
   })
@@ -180,7 +184,8 @@ function sampledColumns({columns: own, rows: all, map, skip, format = 'csv'}: Pr
 }
 
 /** The vectors of the usual length; null if the column has something else. Errors: USAGE. */
-function vectorsIn({name, column, cells: all}: SampledColumn & {column: string}, path: string) {
+function vectorsIn({name, column, cells: all}: SampledColumn & {column: string}, path: string, declared?: string) {
+  if (declared !== undefined && declared !== 'vector') return null
   const cells = all.filter((cell) => !standsForNothing(cell))
   const shortened = cells.filter((cell) => typeof cell === 'string' && isShortened(cell))
   if (shortened.length * 2 > cells.length) {
@@ -195,7 +200,8 @@ function vectorsIn({name, column, cells: all}: SampledColumn & {column: string},
   if (lists.length * 2 <= cells.length || dimension < 2) return null
   const isRagged = usual.length < lists.length && lists.every((list) => list.every(Number.isInteger))
   // A name such as vec_ids says nothing, so its values decide.
-  return (isNamed && !/ids$/i.test(name)) || (!isRagged && isMatrix(usual, 2)) ? usual : null
+  const isVector = declared === 'vector' || (isNamed && !/ids$/i.test(name))
+  return isVector || (!isRagged && isMatrix(usual, 2)) ? usual : null
 }
 
 /** Integers may be ids, which 32-bit floats would round, or the answers of a survey. */
