@@ -25,13 +25,8 @@ export type JsonRows = Pick<RowSource, 'hasLines' | 'columns' | 'pieces'>
 
 export function jsonRows(text: AsyncIterable<string>, form: 'lines' | 'list', path: string, names: Names): JsonRows {
   const reader = new ObjectReader(names)
-  return {
-    get hasLines() {
-      return !reader.isTable
-    },
-    columns: reader.columns,
-    pieces: form === 'lines' ? linePieces(text, reader, path) : listPieces(text, reader, path),
-  }
+  const pieces = form === 'lines' ? linePieces(text, reader, path) : listPieces(text, reader, path)
+  return Object.assign(reader, {pieces})
 }
 
 async function* linePieces(
@@ -104,7 +99,7 @@ function strictJson(text: string): string {
 
 class ObjectReader {
   readonly columns: string[] = []
-  isTable = false
+  hasLines = true
   readonly #positions = new Map<string, number>()
 
   constructor(private readonly names: Names) {}
@@ -129,7 +124,7 @@ class ObjectReader {
     if (isFailedRequest(value))
       return [{place: line, cells: [text], fault: sentence`it is a request of a batch that failed`}]
     if (rows === null) return [this.#row(value, line, text)]
-    this.isTable = path !== null
+    this.hasLines = path === null
     return rows.map((row, at) => this.#row(row, path === null ? line : at + 1, null))
   }
 

@@ -101,16 +101,14 @@ export async function* vecsVectors(file: FileBytes, format: 'fvecs' | 'ivecs'): 
     pending = all.subarray(at)
     yield found
   }
-  if (pending.length > 0) throw cutOff(file.path, done, null)
+  if (pending.length > 0) throw misuse(sentence`${file.path} is cut off after ${done} vectors`)
 }
 
 /** No vector is longer, so a larger length means another format. */
 const dimensionMax = 1_000_000
 
-function cutOff(path: string, whole: number, rows: number | null): CodedError {
-  return rows === null
-    ? misuse(sentence`${path} is cut off after ${whole} vectors`)
-    : misuse(sentence`${path} is cut off after ${whole} of ${rows} vectors`)
+function cutOff(path: string, whole: number, rows: number): CodedError {
+  return misuse(sentence`${path} is cut off after ${whole} of ${rows} vectors`)
 }
 
 function overlong(path: string, rows: number): CodedError {

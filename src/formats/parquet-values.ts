@@ -12,16 +12,9 @@ import {textOfBytes} from './file-text.js'
 
 type Conversion = (value: unknown) => unknown
 
-export interface ParquetValues {
-  /** With it, the library returns such values as they are stored. */
-  readonly metadata: FileMetaData
-  /** Converts the cells that the library read. `fault` if one of them cannot be read. */
-  cellsOf(read: readonly unknown[]): {readonly cells: unknown[]; readonly fault?: Text}
-}
-
 const unitsPerSecond = {MILLIS: 1_000, MICROS: 1_000_000, NANOS: 1_000_000_000}
 
-export function parquetValues(metadata: FileMetaData): ParquetValues {
+export function parquetValues(metadata: FileMetaData) {
   const stored = new Set<SchemaElement>()
   let fault: Text | null = null
   const text = (value: unknown) => {
@@ -70,11 +63,13 @@ export function parquetValues(metadata: FileMetaData): ParquetValues {
 
   const conversions = parquetSchema(metadata).children.map(memberConversion)
   return {
+    /** With it, the library returns such values as they are stored. */
     metadata: {
       ...metadata,
       schema: metadata.schema.map((element) => (stored.has(element) ? asStored(element) : element)),
     },
-    cellsOf(read) {
+    /** Converts the cells that the library read. `fault` if one of them cannot be read. */
+    cellsOf(read: readonly unknown[]): {readonly cells: unknown[]; readonly fault?: Text} {
       fault = null
       // The library reads a list that is null as undefined.
       const cells = read.map((cell, at) => conversions[at]?.(cell) ?? cell ?? null)

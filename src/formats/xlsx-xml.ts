@@ -1,4 +1,5 @@
 /** The XML of a workbook, as far as it is read: no such element has one of its own name inside. Prefixes of namespaces are ignored. */
+import {getOrMake} from '../entity/maps.js'
 import type {ZipEntry} from './zip-entries.js'
 
 export interface WorkbookElement {
@@ -8,13 +9,11 @@ export interface WorkbookElement {
 
 const patterns = new Map<string, RegExp>()
 
-function patternOf(tag: string): RegExp {
-  const name = String.raw`(?:\w+:)?${tag}`
-  const pattern =
-    patterns.get(tag) ??
-    new RegExp(String.raw`<${name}((?:\s+[\w:.-]+\s*=\s*(?:"[^"]*"|'[^']*'))*)\s*(?:/>|>([^]*?)</${name}\s*>)`, 'g')
-  patterns.set(tag, pattern)
-  return pattern
+const patternOf = (tag: string) => getOrMake(patterns, tag, () => newPattern(String.raw`(?:\w+:)?${tag}`))
+
+function newPattern(name: string): RegExp {
+  const attributes = String.raw`(?:\s+[\w:.-]+\s*=\s*(?:"[^"]*"|'[^']*'))*`
+  return new RegExp(String.raw`<${name}(${attributes})\s*(?:/>|>([^]*?)</${name}\s*>)`, 'g')
 }
 
 export function xmlElementsIn(xml: string, tag: string): WorkbookElement[] {

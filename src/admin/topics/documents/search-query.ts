@@ -65,10 +65,8 @@ export function vectorIn(text: string, field: DocumentField): readonly number[] 
 
 /** Errors: USAGE. */
 export function checkedVector(vector: readonly number[], {name, dimension}: DocumentField): readonly number[] {
-  if (vector.length !== dimension) {
-    const reason = sentence`the vector has ${vector.length} numbers, and ${name} has ${dimension} dimensions`
-    throw misuse(reason)
-  }
+  if (vector.length !== dimension)
+    throw misuse(sentence`the vector has ${vector.length} numbers, and ${name} has ${dimension} dimensions`)
   const wrong = vector.findIndex((element) => !Number.isFinite(element))
   if (wrong < 0) return vector
   throw misuse(sentence`element ${wrong + 1} of the vector is not a number`)
