@@ -6,6 +6,7 @@ export const filesChinese: Readonly<Record<string, string>> = {
   'the file has no vectors, and a space of Vearch needs them': '文件中没有向量，而 Vearch 的空间需要向量',
   '{} may have JSON values, which {} changes; a field of the type json keeps them':
     '{0} 可能含有 JSON 值，{1} 类型会改变这些值；json 类型的字段可以原样保存',
+  '{} has two columns {}; write it again with distinct names': '{0} 有两个名为 {1} 的列；请改用不同的列名重新写出',
   '{} has nested values, for which Vearch has no type': '{0} 含有嵌套的值，Vearch 没有对应的类型',
   'name its parts and leave out the rest: --map {} --skip {}':
     '请指定其中的各部分，并略过其余内容：--map {0} --skip {1}',

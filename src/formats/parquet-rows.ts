@@ -41,6 +41,9 @@ export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<Par
   if (metadata.row_groups[0]?.columns.some((column) => column.crypto_metadata)) throw encrypted(path)
   const elements = parquetSchema(metadata).children.map(({element}) => element)
   const columns = elements.map(({name}) => name)
+  // The library would read the first of them for both.
+  const twice = columns.find((name, at) => columns.indexOf(name) < at)
+  if (twice !== undefined) throw misuse(sentence`${path} has two columns ${twice}; write it again with distinct names`)
   const valueColumns = elements
     .filter((element) => element.converted_type === 'JSON' || element.logical_type?.type === 'VARIANT')
     .map(({name}) => name)

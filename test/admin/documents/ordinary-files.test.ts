@@ -504,3 +504,7 @@ describe('the space for an export', () => {
     expect(notes).toEqual(Array(count).fill(expect.stringContaining('meta may have JSON values')))
   })
 })
+
+test('Parquet with two columns of one name is refused', async () => {
+  await expect(imported('twice.parquet', await sample('twice.parquet'))).rejects.toThrow('has two columns a')
+})

@@ -55,3 +55,4 @@ columns = {'id': [str(at) for at in range(11)], 'meta': pyarrow.array(values, py
 pyarrow.parquet.write_table(pyarrow.table(columns), 'json.parquet')
 duckdb.sql("""copy (select 'a' id, '"123"'::json meta, ['"1"'::json, '2'::json] l, {'k': '"1"'::json} s, '123'::variant va,
   [0.5, 1]::float[] v union all select 'b', '"true"'::json, null, null, 5::variant, [0.5, 1]::float[]) to 'variant.parquet'""")
+pyarrow.parquet.write_table(pyarrow.table([['x'], ['y'], [[0.5, 1.0]]], ['a', 'a', 'v']), 'twice.parquet')
