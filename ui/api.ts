@@ -104,12 +104,17 @@ export function exactNumber(text: string): number | bigint {
 
 const longInteger = /[[:,\s]-?\d{16,}[\],}\s]/
 
+/** As `JSON.parse`, but long integers keep their digits. */
+export function parseExactly(text: string): unknown {
+  if (!longInteger.test(text)) return JSON.parse(text)
+  return JSON.parse(text, (_, value: unknown, context?: {readonly source?: string}) =>
+    typeof value === 'number' && context?.source !== undefined ? exactNumber(context.source) : value,
+  )
+}
+
 function parse(text: string): Envelope {
   try {
-    if (!longInteger.test(text)) return JSON.parse(text)
-    return JSON.parse(text, (_, value: unknown, context?: {readonly source?: string}) =>
-      typeof value === 'number' && context?.source !== undefined ? exactNumber(context.source) : value,
-    )
+    return parseExactly(text) as Envelope
   } catch {
     return {code: -1, msg: text.slice(0, 200)}
   }

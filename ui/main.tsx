@@ -12,6 +12,7 @@ import {useAddress} from './address.js'
 import {accountName, signOut, whenAccountIsNeeded} from './api.js'
 import {ClusterView} from './cluster/cluster-view.js'
 import {SpacesView} from './data/spaces-view.js'
+import {NoView} from './parts.js'
 import {RequestsView} from './requests-view.js'
 import {RestView} from './rest-view.js'
 import {SignIn} from './sign-in.js'
@@ -91,8 +92,10 @@ function Page() {
           <RestView key={String(parameters)} />
         ) : view === 'requests' ? (
           <RequestsView />
-        ) : (
+        ) : view === 'cluster' ? (
           <ClusterView />
+        ) : (
+          <NoView name={view} />
         )}
       </main>
     </>

@@ -85,6 +85,14 @@ export function Failure({reason, needsWrite = false}: {readonly reason: unknown;
   )
 }
 
+export function NoView({name}: {readonly name: string}) {
+  return (
+    <p class="failure" role="alert">
+      {t('There is no view "{name}". Choose one above.', {name})}
+    </p>
+  )
+}
+
 const reasonsMax = 4
 
 /** The first few, and how many more there are. */

@@ -113,6 +113,15 @@ const chinese = {
   'This is the signkey, but root has the one of the first start, or a password that was set since.':
     '这是 signkey，但 root 的密码是首次启动时的 signkey，或之后设置的密码。',
   'That did not work: {reason}': '操作失败：{reason}',
+  'This part of the address is not valid here, and is not applied: {part}': '地址中的这一部分在此无效，未生效：{part}',
+  'The address names "{name}", but the space has no such field for this view.':
+    '地址中指定了 "{name}"，但此空间没有可用于此视图的该字段。',
+  'The filter on {names} is not applied: the space has no indexed field of that name and type.':
+    '针对 {names} 的过滤条件未生效：此空间没有该名称和类型的索引字段。',
+  'The vector or text of this search was too long for a link. Paste it into the box.':
+    '此搜索的向量或文本太长，无法放入链接。请将其粘贴到搜索框中。',
+  'Remove from the address': '从地址中移除',
+  'There is no view "{name}". Choose one above.': '没有视图 "{name}"。请在上方选择一个。',
   Filters: '过滤条件',
   'Add a filter': '添加过滤条件',
   'Remove this filter': '删除此过滤条件',

@@ -117,6 +117,76 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(faults).toEqual([])
   })
 
+  test('a search outlasts a reload, a link and the back button', async () => {
+    const {page, faults} = await open('data/db/odd/search?id=d0')
+    await page.getByRole('checkbox', {name: 'Bo'}).check()
+    await page.getByRole('button', {name: 'Add a filter'}).click()
+    await page.getByLabel('Operator').selectOption('>')
+    await page.getByLabel('Value').pressSequentially('2020')
+    await page.getByLabel('Effort (efSearch)').fill('7')
+    // More changes than a browser takes for its address.
+    await page.getByRole('slider', {name: 'Hits'}).evaluate((slider) => {
+      for (let n = 300; n >= 0; n--) Object.assign(slider, {value: 3 + (n % 40)}).dispatchEvent(new Event('input'))
+    })
+    await page.waitForURL(/limit=3$/)
+    const expectSettings = async (shown: Page) => {
+      await texts(shown, '.narrowing > label b').toEqual(['3', '128'])
+      await texts(shown, '.hits .name').toEqual(Array(3).fill(expect.stringMatching(/^d1[0-3]$/)))
+      expect(await shown.getByLabel('Value').inputValue()).toBe('2020')
+      expect(await shown.getByRole('checkbox', {name: 'Bo'}).isChecked()).toBe(true)
+    }
+    await page.reload()
+    await expectSettings(page)
+    await expectSettings((await visit(browser, page.url())).page)
+    await page.locator('.hits a').first().click()
+    await page.waitForURL(/id=d1/)
+    await expectSettings(page)
+    await page.getByRole('link', {name: 'Map'}).click()
+    await page.getByLabel('Colour by').selectOption('code')
+    await page.waitForURL(/colour=code$/)
+    await page.reload()
+    expect(await page.getByLabel('Colour by').inputValue()).toBe('code')
+    await page.goBack()
+    await expectSettings(page)
+    expect(faults).toEqual([])
+  })
+
+  test('says which parts of a link it cannot apply, and applies the others', async () => {
+    const filter = '[["old","texts","=","x"],["year","number","<","2013"]]'
+    const {page, faults} = await open(`data/db/odd/search?id=d3&filter=${filter}&picks=[["a&limit=0&field=lost&x=1`)
+    const parts = ['picks=[["a', 'limit=0', 'x=1', '"lost"', 'The filter on "old" is not applied']
+    await texts(page, '[role=alert]').toEqual(parts.map((part) => expect.stringContaining(part)))
+    await page.getByText('2 hits in').waitFor()
+    await expectAccessible(page)
+    await page.getByRole('button', {name: 'Remove from the address'}).click()
+    await texts(page, '[role=alert]').toEqual([])
+    await page.getByText('2 hits in').waitFor()
+    // No document of the sample has this path.
+    await page.evaluate(`location.hash = '#/data/db/odd/documents?filter=[["meta.rare","number","=","1"]]'`)
+    await page.getByText('No documents match.').waitFor()
+    expect(await page.getByLabel('Field', {exact: true}).inputValue()).toBe('meta.rare')
+    await page.evaluate(`location.hash = '#/data/db/odd/sear'`)
+    await page.getByText('There is no view "sear".').waitFor()
+    expect(faults).toEqual([])
+  })
+
+  test('a long vector stays out of the address', async () => {
+    const v = Array.from({length: 1536}, (_, n) => n / 7)
+    await addSpace('broad', [vector('a', v.length, 'FLAT')])
+    await upsert('broad', [{_id: 'x', a: v}])
+    const {page, faults} = await open('data/db/broad/search?id=x')
+    await page.getByRole('searchbox').fill(JSON.stringify(v))
+    await page.keyboard.press('Enter')
+    await page.waitForURL(/search\?omitted=q$/)
+    await page.getByRole('link', {name: 'Schema'}).click()
+    await page.goBack()
+    await page.getByText('1 hit in').waitFor()
+    await page.reload()
+    await page.getByText('1 hit in').waitFor()
+    await (await visit(browser, page.url())).page.getByText('too long for a link').waitFor()
+    expect(faults).toEqual([])
+  })
+
   test('tells words from vectors in brackets', async () => {
     const {page, faults} = await open('data/db/words/search?q=[2024]')
     await texts(page, 'mark').toEqual(['2024'])

@@ -7,7 +7,8 @@ import {number, t} from '../words.js'
 import {type Doc, readPage} from './documents.js'
 import {Excerpt} from './excerpt.js'
 import {filterFieldsOf, scalarFieldsOf, searchAddress, titleOf, vectorFieldsOf} from './fields.js'
-import {FilterEditor, filterOf, noFilter} from './filter-editor.js'
+import {FilterEditor, filterIn, filterOf} from './filter-editor.js'
+import {SettingFaults, useSettings} from './settings.js'
 import {valueText} from './value-text.js'
 
 /** A pause in typing after which a filter is applied. */
@@ -15,15 +16,16 @@ const typingMs = 250
 const limit = 50
 
 export function DocumentsView({space}: {readonly space: SpaceInfo}) {
-  const [filter, setFilter] = useState(noFilter)
+  const settings = useSettings()
+  const filter = filterIn(settings, space)
   const [documents, setDocuments] = useState<readonly Doc[] | null>(null)
   const [cursor, setCursor] = useState<string | null>(null)
   const [failure, setFailure] = useState<unknown>(null)
   const [isReading, setIsReading] = useState(true)
-  // The first page, which has no filter, shows the paths of JSON fields.
+  // It shows the paths of JSON fields: the first page without a filter, or until then the first with one.
   const [sample, setSample] = useState<readonly Doc[] | null>(null)
   const filterFields = filterFieldsOf(space, sample ?? [])
-  const filters = filterOf(filter, filterFields)
+  const filters = filterOf(filter)
   const key = JSON.stringify(filters)
   const reading = useRef<AbortController | null>(null)
   /** Only the latest read counts. */
@@ -35,7 +37,8 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
     try {
       const page = await readPage(space, {filters, cursor: from, limit}, signal)
       setDocuments([...earlier, ...page.documents])
-      setSample((first) => (first?.length ? first : page.documents))
+      const isUnfiltered = filters === undefined && from === null
+      setSample((first) => (first?.length && !isUnfiltered ? first : page.documents))
       setCursor(page.cursor ?? null)
       setFailure(null)
     } catch (thrown) {
@@ -79,7 +82,8 @@ export function DocumentsView({space}: {readonly space: SpaceInfo}) {
   ]
   return (
     <section class="card">
-      {sample !== null && <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />}
+      <SettingFaults settings={settings} />
+      {sample !== null && <FilterEditor fields={filterFields} state={filter} />}
       <p class="fine" aria-live="polite">
         {isReading
           ? t('Reading the documents…')

@@ -1,4 +1,5 @@
 /** What the schema of a space says about it. */
+import type {FieldSpec} from '../../src/entity/field.js'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import type {Doc} from './documents.js'
 import {valuesByPath} from './value-text.js'
@@ -21,9 +22,10 @@ export function addressOf(space: SpaceInfo): string {
   return `${encodeURIComponent(space.db_name)}/${encodeURIComponent(nameOf(space))}`
 }
 
-/** Where the neighbours of a document are shown: in this vector field, or else in the usual one. */
-export function searchAddress(space: SpaceInfo, id: string, field: string | null = null): string {
-  return `#/data/${addressOf(space)}/search?${new URLSearchParams({id, ...(field !== null && {field})})}`
+/** Where the neighbours of a document are shown. The settings of another search are kept, but not what it looks for. */
+export function searchAddress(space: SpaceInfo, id: string, settings = new URLSearchParams()): string {
+  const kept = [...settings].filter(([name]) => !['id', 'q', 'by', 'omitted'].includes(name))
+  return `#/data/${addressOf(space)}/search?${new URLSearchParams([['id', id], ...kept])}`
 }
 
 export function scalarFieldsOf({schema}: SpaceInfo): readonly string[] {
@@ -67,20 +69,30 @@ export interface FilterField {
 const filterIndexes = ['SCALAR', 'INVERTED', 'BITMAP', 'COMPOSITE']
 const numbers = ['integer', 'long', 'float', 'double', 'short', 'byte']
 
-/** The fields that a filter can name, and the paths that these documents have in JSON fields. */
-export function filterFieldsOf(space: SpaceInfo, sample: readonly Doc[] = []): readonly FilterField[] {
+function indexedFieldsOf(space: SpaceInfo): readonly FieldSpec[] {
   const indexed = new Set(
     indexesOf(space)
       .filter(({type}) => filterIndexes.includes(type.toUpperCase()))
       .flatMap(({fields}) => fields),
   )
-  return (space.schema?.fields ?? [])
-    .filter(({name, type}) => type !== 'vector' && indexed.has(name))
-    .flatMap(({name, type}): readonly FilterField[] => {
-      if (type === 'json') return pathsIn(name, sample)
-      if (type.startsWith('bool')) return [{name, kind: 'bool'}]
-      return [{name, kind: type === 'date' ? 'date' : numbers.includes(type) ? 'number' : 'texts'}]
-    })
+  return (space.schema?.fields ?? []).filter(({name, type}) => type !== 'vector' && indexed.has(name))
+}
+
+/** The fields that a filter can name, and the paths that these documents have in JSON fields. */
+export function filterFieldsOf(space: SpaceInfo, sample: readonly Doc[] = []): readonly FilterField[] {
+  return indexedFieldsOf(space).flatMap(({name, type}): readonly FilterField[] => {
+    if (type === 'json') return pathsIn(name, sample)
+    if (type.startsWith('bool')) return [{name, kind: 'bool'}]
+    return [{name, kind: type === 'date' ? 'date' : numbers.includes(type) ? 'number' : 'texts'}]
+  })
+}
+
+/** Without a kind, any will do. A JSON field may have every path, of every kind, whatever a sample shows. */
+export function canFilter(space: SpaceInfo, field: string, kind?: ValueKind): boolean {
+  return (
+    filterFieldsOf(space).some((each) => each.name === field && each.kind === (kind ?? each.kind)) ||
+    indexedFieldsOf(space).some(({name, type}) => type === 'json' && `${field}.`.startsWith(`${name}.`))
+  )
 }
 
 const jsonKinds: Readonly<Record<string, ValueKind>> = {

@@ -1,7 +1,10 @@
 /** Filters as rows of a form. A row without a value has no effect yet. One with a wrong value has none either, and says so. */
+import type {SpaceInfo} from '../../src/entity/report.js'
+import {setParameters} from '../address.js'
 import {exactNumber} from '../api.js'
 import {t} from '../words.js'
-import type {FilterField, ValueKind} from './fields.js'
+import {canFilter, type FilterField, type ValueKind} from './fields.js'
+import type {Settings} from './settings.js'
 
 /** As the router takes it. */
 export interface Filter {
@@ -22,8 +25,9 @@ export function allOf(parts: readonly (Condition | Filter | undefined)[]): Filte
   return conditions.length === 0 ? undefined : {operator: 'AND', conditions}
 }
 
-export interface FilterRow {
+interface FilterRow {
   readonly field: string
+  readonly kind: ValueKind
   readonly operator: string
   readonly value: string
 }
@@ -33,8 +37,6 @@ export interface FilterState {
   readonly rows: readonly FilterRow[]
 }
 
-export const noFilter: FilterState = {operator: 'AND', rows: []}
-
 const operators: Readonly<Record<ValueKind, readonly string[]>> = {
   number: ['=', '!=', '<', '<=', '>', '>='],
   date: ['=', '!=', '<', '<=', '>', '>='],
@@ -42,11 +44,29 @@ const operators: Readonly<Record<ValueKind, readonly string[]>> = {
   bool: ['='],
 }
 
+/** The address has `filter=[["year","number",">","2012"]]`, and `match=any` if one row is enough. */
+export function filterIn(settings: Settings, space: SpaceInfo): FilterState {
+  const rows = settings
+    .conditions('filter', isStoredRow, ([field, kind]) => canFilter(space, field, kind))
+    .map(([field, kind, operator, value]) => ({field, kind, operator, value}))
+  return {operator: settings.read('match', (text) => (text === 'any' ? 'OR' : undefined)) ?? 'AND', rows}
+}
+
+function isStoredRow(row: unknown): row is readonly [string, ValueKind, string, string] {
+  if (!Array.isArray(row) || row.length !== 4 || row.some((part) => typeof part !== 'string')) return false
+  return Object.entries(operators).some(([kind, allowed]) => kind === row[1] && allowed.includes(row[2]))
+}
+
+function setFilter({operator, rows}: FilterState): void {
+  const stored = rows.map(({field, kind, operator, value}) => [field, kind, operator, value])
+  setParameters({filter: rows.length === 0 ? '' : JSON.stringify(stored), match: operator === 'OR' ? 'any' : ''})
+}
+
 /** Undefined if no row is complete. */
-export function filterOf({operator, rows}: FilterState, fields: readonly FilterField[]): Filter | undefined {
+export function filterOf({operator, rows}: FilterState): Filter | undefined {
   const conditions = rows.flatMap((row) => {
-    const value = writtenValue(fields.find(({name}) => name === row.field)?.kind, row)
-    return value === null ? [] : [{...row, value}]
+    const value = writtenValue(row)
+    return value === null ? [] : [{field: row.field, operator: row.operator, value}]
   })
   return conditions.length === 0 ? undefined : {operator, conditions}
 }
@@ -55,9 +75,10 @@ function takesList({operator}: FilterRow): boolean {
   return operator.endsWith('IN')
 }
 
-function writtenValue(kind: ValueKind | undefined, row: FilterRow): unknown {
+function writtenValue(row: FilterRow): unknown {
+  const {kind} = row
   const text = row.value.trim()
-  if (kind === undefined || text === '') return null
+  if (text === '') return null
   if (kind === 'bool') return /^(true|false)$/.test(text) ? text === 'true' : null
   if (kind === 'number') return Number.isFinite(Number(text)) ? exactNumber(text) : null
   // Seconds since 1970. A year alone goes as a text, which the router refuses.
@@ -74,14 +95,14 @@ const placeholders = {number: '', texts: '', date: '2026-01-31', bool: 'true, fa
 interface Props {
   readonly fields: readonly FilterField[]
   readonly state: FilterState
-  readonly onChange: (state: FilterState) => void
 }
 
-export function FilterEditor({fields, state, onChange}: Props) {
+export function FilterEditor({fields, state}: Props) {
   const [first] = fields
-  if (first === undefined) return <p class="fine">{t('This space has no indexed fields to filter by.')}</p>
   const {rows, operator} = state
-  const setRow = (at: number, row: FilterRow) => onChange({...state, rows: rows.with(at, row)})
+  if (first === undefined && rows.length === 0)
+    return <p class="fine">{t('This space has no indexed fields to filter by.')}</p>
+  const setRow = (at: number, row: FilterRow) => setFilter({...state, rows: rows.with(at, row)})
   return (
     <fieldset class="filters">
       <legend>{t('Filters')}</legend>
@@ -89,7 +110,7 @@ export function FilterEditor({fields, state, onChange}: Props) {
         <select
           aria-label={t('Combine')}
           value={operator}
-          onChange={({currentTarget: {value}}) => onChange({...state, operator: value === 'OR' ? 'OR' : 'AND'})}
+          onChange={({currentTarget: {value}}) => setFilter({...state, operator: value === 'OR' ? 'OR' : 'AND'})}
         >
           <option value="AND">{t('all of them')}</option>
           <option value="OR">{t('any of them')}</option>
@@ -102,21 +123,23 @@ export function FilterEditor({fields, state, onChange}: Props) {
             type="button"
             class="quiet"
             aria-label={t('Remove this filter')}
-            onClick={() => onChange({...state, rows: rows.toSpliced(at, 1)})}
+            onClick={() => setFilter({...state, rows: rows.toSpliced(at, 1)})}
           >
             ×
           </button>
         </div>
       ))}
-      <button type="button" class="quiet" onClick={() => onChange({...state, rows: [...rows, emptyRow(first)]})}>
-        + {t('Add a filter')}
-      </button>
+      {first !== undefined && (
+        <button type="button" class="quiet" onClick={() => setFilter({...state, rows: [...rows, emptyRow(first)]})}>
+          + {t('Add a filter')}
+        </button>
+      )}
     </fieldset>
   )
 }
 
 function emptyRow({name, kind}: FilterField): FilterRow {
-  return {field: name, operator: operators[kind][0] ?? '=', value: ''}
+  return {field: name, kind, operator: operators[kind][0] ?? '=', value: ''}
 }
 
 interface RowProps {
@@ -126,8 +149,9 @@ interface RowProps {
 }
 
 function Row({row, fields, onChange}: RowProps) {
-  const kind = fields.find(({name}) => name === row.field)?.kind ?? 'texts'
-  const isWrong = row.value.trim() !== '' && writtenValue(kind, row) === null
+  const {kind} = row
+  const names = new Set([...fields.map(({name}) => name), row.field])
+  const isWrong = row.value.trim() !== '' && writtenValue(row) === null
   const choose = (name: string) => {
     const field = fields.find((each) => each.name === name)
     if (field !== undefined) onChange(field.kind === kind ? {...row, field: name} : emptyRow(field))
@@ -135,7 +159,7 @@ function Row({row, fields, onChange}: RowProps) {
   return (
     <>
       <select aria-label={t('Field')} value={row.field} onChange={({currentTarget: {value}}) => choose(value)}>
-        {fields.map(({name}) => (
+        {[...names].map((name) => (
           <option key={name} value={name}>
             {name}
           </option>

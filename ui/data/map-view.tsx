@@ -1,12 +1,14 @@
 /** A sample of the vectors in two dimensions: what is near is similar, and the colours show the values of a field. */
 import {useEffect, useMemo, useRef, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
+import {setParameters} from '../address.js'
 import {Failure} from '../parts.js'
 import {number, t} from '../words.js'
 import {type Doc, sampleDocuments} from './documents.js'
 import type {Places} from './embedding.js'
 import {filterFieldsOf, hasFaults, searchAddress, vectorFieldsOf} from './fields.js'
 import {type Colouring, colouringBy} from './map-colours.js'
+import {SettingFaults, useSettings} from './settings.js'
 import {valueText} from './value-text.js'
 import {arePictures, VectorPicture} from './vector-picture.js'
 
@@ -20,26 +22,23 @@ const labelMax = 40
 export function MapView({space}: {readonly space: SpaceInfo}) {
   const fields = vectorFieldsOf(space)
   const scalars = (space.schema?.fields ?? []).filter(({type}) => type !== 'vector')
-  const [vectorField, setVectorField] = useState(fields[0]?.name ?? '')
-  const [colourField, setColourField] = useState(filterFieldsOf(space)[0]?.name ?? scalars[0]?.name ?? '_id')
+  const settings = useSettings()
+  const vectorField = (settings.field('field', fields) ?? fields[0])?.name ?? ''
+  const colourField = (settings.field('colour', scalars) ?? filterFieldsOf(space)[0] ?? scalars[0])?.name ?? '_id'
   const [pointed, setPointed] = useState<Doc | null>(null)
+  useEffect(() => setPointed(null), [vectorField])
   const {documents, among, places, share, failure} = useMap(space, vectorField)
   const colouring = useMemo(() => colouringBy(colourField, documents), [colourField, documents])
   const hasPictures = useMemo(() => arePictures(documents.slice(0, 20), vectorField), [documents])
   if (fields.length === 0) return <p>{t('This space has no vector field.')}</p>
   return (
     <section class="card map">
+      <SettingFaults settings={settings} />
       <div class="title">
         {fields.length > 1 && (
           <label>
             {t('Vector field')}{' '}
-            <select
-              value={vectorField}
-              onChange={({currentTarget: {value}}) => {
-                setVectorField(value)
-                setPointed(null)
-              }}
-            >
+            <select value={vectorField} onChange={({currentTarget: {value}}) => setParameters({field: value})}>
               {fields.map(({name}) => (
                 <option key={name}>{name}</option>
               ))}
@@ -49,7 +48,7 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
         {scalars.length > 0 && (
           <label>
             {t('Colour by')}{' '}
-            <select value={colourField} onChange={({currentTarget: {value}}) => setColourField(value)}>
+            <select value={colourField} onChange={({currentTarget: {value}}) => setParameters({colour: value})}>
               {scalars.map(({name}) => (
                 <option key={name}>{name}</option>
               ))}
@@ -82,11 +81,13 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
           places={places}
           colouring={colouring}
           onPoint={setPointed}
-          onChoose={({_id}) => location.assign(searchAddress(space, _id, vectorField))}
+          onChoose={({_id}) => location.assign(searchAddress(space, _id, new URLSearchParams({field: vectorField})))}
         />
         {pointed !== null && (
           <div class={hasPictures ? 'pointed' : 'pointed wide'}>
-            {hasPictures && <VectorPicture vector={pointed[vectorField] as number[]} id={pointed._id} />}
+            {hasPictures && Array.isArray(pointed[vectorField]) && (
+              <VectorPicture vector={pointed[vectorField] as number[]} id={pointed._id} />
+            )}
             <b>{pointed._id}</b>
             {scalars.map(({name}) => (
               <small key={name}>

@@ -1,7 +1,7 @@
 /** The spaces of the cluster, and the views of the chosen one. */
 import {useEffect, useState} from 'preact/hooks'
 import {accountName} from '../api.js'
-import {Command, Failure, messageOf, Reasons, useLoaded} from '../parts.js'
+import {Command, Failure, messageOf, NoView, Reasons, useLoaded} from '../parts.js'
 import {SearchView} from '../search/search-view.js'
 import {number, t, total, type Word} from '../words.js'
 import {loadSpaces} from './documents.js'
@@ -63,7 +63,7 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
       </section>
     )
   }
-  const [, , View] = views.find(([name]) => name === view) ?? views[0]
+  const [, , View] = views.find(([name]) => name === view) ?? []
   const address = addressOf(chosen)
   return (
     <div class={spaces.length > 1 ? 'data' : 'data single'}>
@@ -115,7 +115,7 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
             {tryAgain}
           </div>
         )}
-        <View space={chosen} />
+        {View === undefined ? <NoView name={view} /> : <View space={chosen} />}
       </div>
     </div>
   )

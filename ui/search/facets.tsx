@@ -3,10 +3,12 @@
  * field. So the counts of a field follow the picks of all other fields, and not its own.
  */
 import type {SpaceInfo} from '../../src/entity/report.js'
+import {setParameters} from '../address.js'
 import {ask} from '../api.js'
 import {spaceIn} from '../data/documents.js'
-import type {FilterField} from '../data/fields.js'
+import {canFilter, type FilterField} from '../data/fields.js'
 import {allOf, type Condition, type Filter} from '../data/filter-editor.js'
+import type {Settings} from '../data/settings.js'
 import {Failure, useLoaded} from '../parts.js'
 import {number, t} from '../words.js'
 import {bestIds, fusedRanks, type Search} from './search.js'
@@ -19,11 +21,28 @@ interface Facet {
   readonly values: readonly {readonly value: Value; readonly count: number}[]
 }
 
-export function pickedConditions(picks: Picks, fields: readonly FilterField[]): readonly Condition[] {
-  return fields.flatMap(({name}) => {
-    const value = picks.get(name) ?? []
-    return value.length === 0 ? [] : [{field: name, operator: 'ONE OF', value}]
-  })
+/** The address has `picks=[["author","Ann","Bo"]]`. */
+export function picksIn(settings: Settings, space: SpaceInfo): Picks {
+  const stored = settings.conditions('picks', isStoredPick, ([field]) => canFilter(space, field))
+  return new Map(stored.map(([field, ...values]) => [field, values]))
+}
+
+function isStoredPick(pick: unknown): pick is readonly [string, ...Value[]] {
+  return (
+    Array.isArray(pick) &&
+    pick.length > 1 &&
+    typeof pick[0] === 'string' &&
+    pick.every((part) => typeof part !== 'object')
+  )
+}
+
+function setPicks(picks: Picks): void {
+  const stored = [...picks].flatMap(([field, values]) => (values.length === 0 ? [] : [[field, ...values]]))
+  setParameters({picks: stored.length === 0 ? '' : JSON.stringify(stored)})
+}
+
+export function pickedConditions(picks: Picks): readonly Condition[] {
+  return [...picks].map(([field, value]) => ({field, operator: 'ONE OF', value}))
 }
 
 interface Props {
@@ -34,14 +53,13 @@ interface Props {
   readonly filters: Filter | undefined
   readonly picks: Picks
   readonly round: number
-  readonly onChange: (picks: Picks) => void
 }
 
 const facetsMax = 6
 const valuesMax = 10
 const triedMax = 16
 
-export function Facets({space, fields: all, search: whole, filters, picks, round, onChange}: Props) {
+export function Facets({space, fields: all, search: whole, filters, picks, round}: Props) {
   // Every document is a neighbour of a document or a vector, so only a text limits what is counted.
   const search = whole === null || whole.text === '' ? null : {...whole, limit: fusedRanks}
   const useful = useLoaded(JSON.stringify([all, round]), (signal) => usefulFields(space, all, signal))
@@ -50,7 +68,7 @@ export function Facets({space, fields: all, search: whole, filters, picks, round
     if (fields.length === 0) return []
     const scope = search === null ? undefined : await scopeOf(space, search, signal)
     if (scope === null) return fields.map((field) => ({field, values: []}))
-    const picked = pickedConditions(picks, all)
+    const picked = pickedConditions(picks)
     const facets = fields.map((field) =>
       count(
         space,
@@ -62,13 +80,15 @@ export function Facets({space, fields: all, search: whole, filters, picks, round
     )
     return (await Promise.all(facets)).flat()
   })
-  const isFiltered = filters !== undefined || pickedConditions(picks, all).length > 0
+  const isFiltered = filters !== undefined || picks.size > 0
   const failure = useful.failure ?? counted.failure
   // After a failure, the counts are those of an earlier search. What is picked stays, so that it can be cleared.
-  const shown = (counted.value ?? []).map((facet) => (counted.failure === null ? facet : {...facet, values: []}))
+  const facets = (counted.value ?? []).map((facet) => (counted.failure === null ? facet : {...facet, values: []}))
+  const uncounted = [...picks.keys()].filter((field) => !facets.some((each) => each.field === field))
+  const shown: readonly Facet[] = [...facets, ...uncounted.map((field) => ({field, values: []}))]
   const toggle = (field: string, value: Value) => {
     const picked = picks.get(field) ?? []
-    onChange(
+    setPicks(
       new Map(picks).set(field, picked.includes(value) ? picked.filter((each) => each !== value) : [...picked, value]),
     )
   }

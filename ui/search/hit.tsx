@@ -34,7 +34,7 @@ function isProse(text: string): boolean {
 
 export function Hit({space, document, vector, isQuery = false, children}: Props) {
   const [showsJson, setShowsJson] = useState(false)
-  const vectorField = useAddress().parameters.get('field')
+  const {parameters} = useAddress()
   const id = document._id
   const matches = majorMatches(document._matches ?? {}, (field) => valueText(document[field]))
   const values = scalarFieldsOf(space)
@@ -50,7 +50,7 @@ export function Hit({space, document, vector, isQuery = false, children}: Props)
   const labelled = [...others.slice(0, valuesMax), ...(title === undefined ? [] : [{name: '_id', text: id}])]
   const isMarkdown = /\.(md|mdx|markdown)$/i.test(valueText(document.source))
   const isLinked = !isQuery && vectorFieldsOf(space).length > 0
-  const link = {href: searchAddress(space, id, vectorField), 'aria-label': `${t('Find similar')}: ${id}`}
+  const link = {href: searchAddress(space, id, parameters), 'aria-label': `${t('Find similar')}: ${id}`}
   const picture = Array.isArray(vector) && <VectorPicture vector={vector} id={id} />
   return (
     <article class="hit">

@@ -31,7 +31,7 @@ export function SearchBox({typed, takesText, hasMeaning, side, onRandom, onRepea
     const isId = !takesText && !isVector
     searched.current = isId ? '' : q
     if (isId) setText('')
-    return setParameters({q: searched.current, ...(isId && {id: now}), ...(isVector && {id: ''})})
+    return setParameters({q: searched.current, omitted: '', ...(isId && {id: now}), ...(isVector && {id: ''})})
   }
   const searchSoon = (now: string) => {
     if (takesText) timer.current = setTimeout(() => search(now), hasMeaning ? pauseMs.meaning : pauseMs.words)

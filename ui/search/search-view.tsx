@@ -10,12 +10,13 @@ import {setParameters, useAddress} from '../address.js'
 import {quoted} from '../code.js'
 import {type Doc, randomDocument, readDocuments, readPage} from '../data/documents.js'
 import {filterFieldsOf, searchAddress, textFieldsOf, titleOf, vectorFieldsOf} from '../data/fields.js'
-import {allOf, FilterEditor, filterOf, noFilter} from '../data/filter-editor.js'
+import {allOf, FilterEditor, filterIn, filterOf} from '../data/filter-editor.js'
+import {SettingFaults, useSettings} from '../data/settings.js'
 import {arePictures} from '../data/vector-picture.js'
 import {Command, Failure, useLoaded} from '../parts.js'
 import {t} from '../words.js'
 import {EffortCurve} from './effort-curve.js'
-import {Facets, type Picks, pickedConditions} from './facets.js'
+import {Facets, pickedConditions, picksIn} from './facets.js'
 import {Hit} from './hit.js'
 import {canEmbed, queryOf, sides} from './query.js'
 import {FirstDocuments, Results} from './results.js'
@@ -26,6 +27,8 @@ import {SearchBox} from './search-box.js'
 const sampleCount = 20
 /** A short wait spares a second search for pictures. With a dead partition, the sample takes ten seconds to fail. */
 const sampleWaitMs = 500
+const hitsMax = 50
+const effortMax = 1024
 
 export function SearchView({space}: {readonly space: SpaceInfo}) {
   const [round, setRound] = useState(0)
@@ -51,16 +54,16 @@ interface Props {
 }
 
 function Explorer({space, sample, embeds, round, onRepeat}: Props) {
-  const {parameters} = useAddress()
-  const [typed, id] = [parameters.get('q')?.trim() ?? '', parameters.get('id') ?? '']
-  const side = sides.find((each) => each === parameters.get('by')) ?? 'both'
+  const settings = useSettings()
+  const [typed, id] = [settings.text('q').trim(), settings.text('id')]
+  const lacksQuery = settings.read('omitted', (name) => name === 'q' || undefined) ?? false
+  const side = settings.read('by', (text) => sides.find((each) => each === text)) ?? 'both'
   const fields = vectorFieldsOf(space)
-  const named = parameters.get('field')
-  const field = fields.find(({name}) => name === named) ?? fields.find(({model}) => model !== null) ?? fields[0]
-  const [limit, setLimit] = useState(12)
-  const [efforts, setEfforts] = useState<ReadonlyMap<string, number>>(new Map())
-  const [filter, setFilter] = useState(noFilter)
-  const [picks, setPicks] = useState<Picks>(new Map())
+  const field = settings.field('field', fields) ?? fields.find(({model}) => model !== null) ?? fields[0]
+  const limit = settings.count('limit', hitsMax) ?? 12
+  const efforts = new Map(fields.map(({name}) => [name, settings.count(`effort.${name}`, effortMax)]))
+  const filter = filterIn(settings, space)
+  const picks = picksIn(settings, space)
   const [found, setFound] = useState<Search | null>(null)
   const [isWide] = useState(matchMedia('(min-width: 60.01rem)').matches)
 
@@ -75,14 +78,13 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
   const searched = query.value?.near?.field
   const effort = (searched && efforts.get(searched.name)) ?? searched?.effort?.usual ?? 1
   const filterFields = filterFieldsOf(space, sample)
-  const typedFilter = filterOf(filter, filterFields)
-  const filters = allOf([typedFilter, ...pickedConditions(picks, filterFields)])
+  const typedFilter = filterOf(filter)
+  const filters = allOf([typedFilter, ...pickedConditions(picks)])
   const search = query.value === null ? null : {...query.value, filters, limit, effort}
   const random = useRandomDocument(
     space,
-    named,
     JSON.stringify([round, typed, id]),
-    !takesText && field?.model === null && typed === '' && id === '',
+    !takesText && field?.model === null && typed === '' && id === '' && !lacksQuery,
   )
   useEffect(() => void scrollTo(0, 0), [id])
   const failure = query.failure ?? random.failure
@@ -90,6 +92,7 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
   return (
     <div class="search">
       <div class="question">
+        <SettingFaults settings={settings} />
         <SearchBox
           {...{typed, takesText, hasMeaning, onRepeat}}
           side={hasMeaning && hasWords && id === '' ? side : null}
@@ -111,9 +114,8 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
           fields={filterFields}
           search={search && found && {...found, filters: typedFilter}}
           filters={typedFilter}
-          onChange={setPicks}
         />
-        <FilterEditor fields={filterFields} state={filter} onChange={setFilter} />
+        <FilterEditor fields={filterFields} state={filter} />
         {fields.length > 1 && (
           <label>
             {t('Vector field')}
@@ -129,9 +131,9 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
           <input
             type="range"
             min="1"
-            max="50"
+            max={hitsMax}
             value={limit}
-            onInput={({currentTarget: {value}}) => setLimit(Number(value))}
+            onInput={({currentTarget: {value}}) => setParameters({limit: value})}
           />
         </label>
         {searched?.effort != null && (
@@ -140,12 +142,12 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
             <input
               type="range"
               min="0"
-              max="10"
+              max={Math.log2(effortMax)}
               step="0.25"
               value={Math.log2(effort)}
               aria-valuetext={String(effort)}
               onInput={({currentTarget: {value}}) =>
-                setEfforts(new Map(efforts).set(searched.name, Math.round(2 ** Number(value))))
+                setParameters({[`effort.${searched.name}`]: String(Math.round(2 ** Number(value)))})
               }
             />
           </label>
@@ -169,6 +171,8 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
           <Failure reason={failure} />
         ) : id !== '' && liked === undefined && !like.isLoading && like.failure === null ? (
           <p role="alert">{t('The document "{id}" does not exist.', {id})}</p>
+        ) : lacksQuery ? (
+          <p role="alert">{t('The vector or text of this search was too long for a link. Paste it into the box.')}</p>
         ) : search !== null ? (
           <Results {...{space, search, pictured, round}} onFound={setFound} />
         ) : (
@@ -190,12 +194,13 @@ function Explorer({space, sample, embeds, round, onRepeat}: Props) {
  * Goes to the neighbours of a random document when asked to, and by itself where there is nothing else to show. A failure
  * lasts until `searchKey` changes.
  */
-function useRandomDocument(space: SpaceInfo, field: string | null, searchKey: string, isNeeded: boolean) {
+function useRandomDocument(space: SpaceInfo, searchKey: string, isNeeded: boolean) {
+  const {parameters} = useAddress()
   const [asked, setAsked] = useState(0)
   useEffect(() => setAsked(0), [searchKey])
   const go = async (how: 'assign' | 'replace', signal: AbortSignal) => {
     const found = await randomDocument(space, signal)
-    if (found !== null && !signal.aborted) location[how](searchAddress(space, found._id, field))
+    if (found !== null && !signal.aborted) location[how](searchAddress(space, found._id, parameters))
   }
   const first = useLoaded(`${searchKey} ${isNeeded}`, async (signal) => isNeeded && go('replace', signal))
   const another = useLoaded(`${asked}`, async (signal) => asked > 0 && go('assign', signal))
