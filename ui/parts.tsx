@@ -59,7 +59,9 @@ export function messageOf(reason: unknown, needsWrite = false): string {
   if (reason instanceof TypeError || (reason instanceof DOMException && reason.name === 'TimeoutError'))
     return t('the router does not answer')
   if (isAccountRefusal(reason)) return accountFault(reason.message, needsWrite)
-  return reason instanceof Error ? reason.message : String(reason)
+  const message = reason instanceof Error ? reason.message : String(reason)
+  const [, db, space] = /db:\[(.*)\] space:\[(.*)\] err:\[(?:db|space)_not_exist\]/.exec(message) ?? []
+  return db === undefined ? message : t('There is no space {name}', {name: `${db}/${space}`})
 }
 
 /** Routers refuse accounts with the texts of Vearch. */
@@ -68,6 +70,8 @@ function accountFault(text: string, needsWrite: boolean): string {
   if (resource !== undefined && needsWrite)
     return t('The role of your account lacks the right to write {resource}.', {resource})
   if (resource !== undefined) return t('The role of your account lacks the privilege {resource}.', {resource})
+  const [, places] = /it is confined to (.*)/.exec(text) ?? []
+  if (places !== undefined) return t('The role of your account is confined to {places}.', {places})
   if (/closed to confined roles/.test(text))
     return t('The role of your account is confined to some spaces, and this is about the whole cluster.')
   if (/it is the signkey/.test(text))

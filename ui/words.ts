@@ -86,6 +86,11 @@ const chinese = {
   'This space has faults, so its counts and its map may lack documents.':
     '此空间有故障，因此计数和地图可能缺少部分文档。',
   'The spaces and their counts may be out of date: {reason}': '空间及其计数可能已过时：{reason}',
+  'The list of spaces and the sizes are missing: {reason}': '缺少空间列表和大小：{reason}',
+  'The list of spaces needs a master, ResourceDB and ResourceSpace. A space that you name needs only ResourceDocument.':
+    '空间列表需要 master 以及权限 ResourceDB 和 ResourceSpace。按名称打开空间只需要 ResourceDocument。',
+  Open: '打开',
+  'Search a space': '搜索空间',
   'There is no space {name}': '空间 {name} 不存在',
   'There are no spaces yet. This makes one with documents from a file:': '还没有空间。以下命令用文件中的文档创建一个：',
   '{docs} document(s), {partitions} partition(s)': '{docs} 个文档，{partitions} 个分区',
@@ -109,6 +114,7 @@ const chinese = {
   'The role of your account lacks the right to write {resource}.': '您账号的角色缺少 {resource} 的写权限。',
   'The role of your account is confined to some spaces, and this is about the whole cluster.':
     '您账号的角色仅限于部分空间，而此内容涉及整个集群。',
+  'The role of your account is confined to {places}.': '您账号的角色仅限于 {places}。',
   'The user name or the password is wrong.': '用户名或密码错误。',
   'This is the signkey, but root has the one of the first start, or a password that was set since.':
     '这是 signkey，但 root 的密码是首次启动时的 signkey，或之后设置的密码。',

@@ -20,7 +20,7 @@ export function ClusterView() {
       <>
         <Failure reason={failure} />
         {cause}
-        {doctor}
+        {doctor || <a href="#/data">{t('Search a space')}</a>}
       </>
     )
   }

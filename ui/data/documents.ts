@@ -1,10 +1,12 @@
 /** Documents through the usual routes of the router. */
 import type {limits} from '../../src/entity/limits.js'
 import type {SpaceInfo} from '../../src/entity/report.js'
+import type {Space} from '../../src/entity/space.js'
 import {ask, dataOf, send} from '../api.js'
+import {isAccountRefusal, messageOf} from '../parts.js'
 import {t} from '../words.js'
 import type {Match} from './excerpt.js'
-import {nameOf} from './fields.js'
+import {hasFaults, nameOf} from './fields.js'
 import type {Filter} from './filter-editor.js'
 
 export interface Doc {
@@ -24,12 +26,32 @@ export function spaceIn(space: SpaceInfo) {
   return {db_name: space.db_name, space_name: nameOf(space)}
 }
 
-export async function loadSpaces(signal: AbortSignal): Promise<readonly SpaceInfo[]> {
-  const dbs = await ask<readonly {readonly name: string}[] | null>('dbs', {signal})
+/** For an account that may not list the databases, those of `db` alone. */
+export async function loadSpaces(signal: AbortSignal, db?: string): Promise<readonly SpaceInfo[]> {
+  const dbs = await ask<readonly {readonly name: string}[] | null>('dbs', {signal}).catch((thrown: unknown) => {
+    if (db === undefined || !isAccountRefusal(thrown)) throw thrown
+    return [{name: db}]
+  })
   const lists = await Promise.all(
     (dbs ?? []).map(({name}) => ask<readonly SpaceInfo[] | null>(`dbs/${encodeURIComponent(name)}/spaces`, {signal})),
   )
   return lists.flatMap((list) => list ?? [])
+}
+
+/** From the router's own copy, which needs no master and only the right to read documents. It has no partitions. */
+export async function loadRoutersSpace(db_name: string, space_name: string, signal: AbortSignal): Promise<SpaceInfo> {
+  // A refusal of the count names the privilege that is needed. That of the copy would name `ResourceCache`.
+  const counted = await ask<{readonly total: number}>('document/count', {body: {db_name, space_name}, signal}).then(
+    ({total}) => ({doc_num: total}),
+    (thrown: unknown) => {
+      if (isAccountRefusal(thrown)) throw thrown
+      return {doc_num: 0, errors: [messageOf(thrown)]}
+    },
+  )
+  const path = `cache/dbs/${encodeURIComponent(db_name)}/spaces/${encodeURIComponent(space_name)}`
+  const space = await ask<Space>(path, {signal})
+  const {partition_num, replica_num} = space
+  return {db_name, space_name, partition_num, replica_num, schema: space, status: 'green', partitions: null, ...counted}
 }
 
 interface PageRequest {
@@ -71,11 +93,11 @@ export async function documentJson(space: SpaceInfo, id: string, signal: AbortSi
   return /"documents":\[(\{.*\})\][^\]]*$/s.exec(answer)?.[1] ?? answer
 }
 
-/** A document at a random place of a random partition; null if the space is empty. */
+/** A document at a random place of a random partition, or without partitions one of the first; null if the space is empty. */
 export async function randomDocument(space: SpaceInfo, signal?: AbortSignal): Promise<Doc | null> {
   const filled = (space.partitions ?? []).filter(({doc_num}) => doc_num > 0)
   const partition = filled[Math.floor(Math.random() * filled.length)]
-  if (partition === undefined) return (await readPage(space, {limit: 1}, signal)).documents[0] ?? null
+  if (partition === undefined) return shuffled((await readPage(space, {limit: idsAtOnce}, signal)).documents)[0] ?? null
   const places = [String(Math.floor(Math.random() * (partition.max_docid + 1)) - 1), '-1']
   for (const place of places) {
     const body = {...spaceIn(space), partition_id: partition.pid, next: true, document_ids: [place]}
@@ -105,7 +127,8 @@ interface Sample {
 
 /** Random documents with their vectors, chosen among the first of each partition. */
 export async function sampleDocuments(space: SpaceInfo, count: number, signal: AbortSignal): Promise<Sample> {
-  const all = space.partitions ?? []
+  // Without an id, a scroll goes through all partitions.
+  const all = space.partitions ?? (hasFaults(space) ? [] : [{pid: undefined, doc_num: 0}])
   const filled = all.filter(({doc_num}) => doc_num > 0)
   // The first documents may have come since the page has read the space.
   const partitions = shuffled(filled.length > 0 ? filled : all).slice(0, partitionsMax)

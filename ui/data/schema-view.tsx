@@ -38,14 +38,15 @@ export function SchemaView({space}: {readonly space: SpaceInfo}) {
   }
   const isPartial = hasFaults(space)
   const hasVectors = vectors.length > 0
+  const hasSizes = space.partitions !== null
   return (
     <>
       <dl class="figures card">
         <Figure word="Documents" value={total(number(space.doc_num), isPartial)} />
-        {hasVectors && (
+        {hasVectors && hasSizes && (
           <Figure word="In the vector index" value={total(number(sum(({index_num}) => index_num)), isPartial)} />
         )}
-        <Figure word="On disk, one replica" value={total(bytes(sum(({size = 0}) => size)), isPartial)} />
+        {hasSizes && <Figure word="On disk, one replica" value={total(bytes(sum(({size = 0}) => size)), isPartial)} />}
         <Figure word="Partitions" value={number(space.partition_num)} />
         <Figure word="Replicas" value={number(space.replica_num)} />
       </dl>
@@ -57,25 +58,27 @@ export function SchemaView({space}: {readonly space: SpaceInfo}) {
           rows={(space.schema?.fields ?? []).map(fieldRow)}
         />
       </section>
-      <section class="card">
-        <h2>{t('Partitions')}</h2>
-        <Table
-          label={t('Partitions')}
-          columns={[t('Partition'), t('Documents'), ...(hasVectors ? [t('In the vector index')] : []), t('Size')]}
-          rows={partitions
-            .slice(0, partitionsMax)
-            .map(({pid, doc_num, index_num, size = 0, error}) => [
-              String(pid),
-              error ? <span class="failure">{error}</span> : number(doc_num),
-              ...(hasVectors ? [number(index_num)] : []),
-              bytes(size),
-            ])}
-        />
-        {partitions.length > partitionsMax && (
-          <p class="fine">{t('and {count} more', {count: number(partitions.length - partitionsMax)})}</p>
-        )}
-        <Command text={`vearchctl space show ${quoted(titleOf(space))}`} />
-      </section>
+      {hasSizes && (
+        <section class="card">
+          <h2>{t('Partitions')}</h2>
+          <Table
+            label={t('Partitions')}
+            columns={[t('Partition'), t('Documents'), ...(hasVectors ? [t('In the vector index')] : []), t('Size')]}
+            rows={partitions
+              .slice(0, partitionsMax)
+              .map(({pid, doc_num, index_num, size = 0, error}) => [
+                String(pid),
+                error ? <span class="failure">{error}</span> : number(doc_num),
+                ...(hasVectors ? [number(index_num)] : []),
+                bytes(size),
+              ])}
+          />
+          {partitions.length > partitionsMax && (
+            <p class="fine">{t('and {count} more', {count: number(partitions.length - partitionsMax)})}</p>
+          )}
+          <Command text={`vearchctl space show ${quoted(titleOf(space))}`} />
+        </section>
+      )}
     </>
   )
 }

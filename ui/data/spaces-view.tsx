@@ -1,10 +1,11 @@
 /** The spaces of the cluster, and the views of the chosen one. */
 import {useEffect, useState} from 'preact/hooks'
+import type {SpaceInfo} from '../../src/entity/report.js'
 import {accountName} from '../api.js'
-import {Command, Failure, messageOf, NoView, Reasons, useLoaded} from '../parts.js'
+import {Command, Failure, isAccountRefusal, messageOf, NoView, Reasons, useLoaded} from '../parts.js'
 import {SearchView} from '../search/search-view.js'
 import {number, t, total, type Word} from '../words.js'
-import {loadSpaces} from './documents.js'
+import {loadRoutersSpace, loadSpaces} from './documents.js'
 import {DocumentsView} from './documents-view.js'
 import {addressOf, hasFaults, nameOf, titleOf} from './fields.js'
 import {MapView} from './map-view.js'
@@ -22,13 +23,19 @@ const inOrder = new Intl.Collator('en', {numeric: true}).compare
 
 export function SpacesView({path: [db, space, view = 'search']}: {readonly path: readonly string[]}) {
   const [attempt, setAttempt] = useState(0)
-  const {value, failure, isLoading} = useLoaded(JSON.stringify([db, space, view, attempt]), loadSpaces)
-  useEffect(() => void scrollTo(0, 0), [db, space])
-  const spaces = (value ?? []).toSorted((a, b) => inOrder(titleOf(a), titleOf(b)))
-  const chosen = spaces.find(
-    (each) => each.db_name === (db ?? each.db_name) && nameOf(each) === (space ?? nameOf(each)),
+  const {value, failure, isLoading} = useLoaded(JSON.stringify([db, space, view, attempt]), (signal) =>
+    loadSpaces(signal, db),
   )
-  if (chosen === undefined && isLoading) return <p class="waiting">…</p>
+  useEffect(() => void scrollTo(0, 0), [db, space])
+  const spaces = (isAccountRefusal(failure) ? [] : (value ?? [])).toSorted((a, b) => inOrder(titleOf(a), titleOf(b)))
+  const isNamed = (each: SpaceInfo) => each.db_name === (db ?? each.db_name) && nameOf(each) === (space ?? nameOf(each))
+  const listed = spaces.find(isNamed)
+  const asksRouter = listed === undefined && failure !== null && db !== undefined && space !== undefined
+  const copy = useLoaded(JSON.stringify([db, space, asksRouter, attempt]), async (signal) =>
+    asksRouter ? loadRoutersSpace(db, space, signal) : null,
+  )
+  const chosen = listed ?? (asksRouter && copy.value !== null && isNamed(copy.value) ? copy.value : undefined)
+  if (chosen === undefined && (isLoading || copy.isLoading)) return <p class="waiting">…</p>
   const tryAgain = (
     <button type="button" onClick={() => setAttempt(attempt + 1)}>
       {t('Try again')}
@@ -36,10 +43,12 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
   )
   if (chosen === undefined && failure !== null) {
     return (
-      <>
-        <Failure reason={failure} />
+      <section class="card">
+        <h1>{t('Spaces')}</h1>
+        <Failure reason={copy.failure ?? failure} />
         {tryAgain}
-      </>
+        <OpenByName />
+      </section>
     )
   }
   const hidden = accountName() !== null && accountName() !== 'root' && (
@@ -65,29 +74,34 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
   }
   const [, , View] = views.find(([name]) => name === view) ?? []
   const address = addressOf(chosen)
+  // To try again is of no use to a role that may not list spaces.
+  const isDenied = isAccountRefusal(failure)
+  const isFailing = failure !== null && !isDenied
   return (
-    <div class={spaces.length > 1 ? 'data' : 'data single'}>
-      <nav aria-label={t('Spaces')} class="spaces">
-        <h2>{t('Spaces')}</h2>
-        <ul>
-          {spaces.map((each) => (
-            <li key={addressOf(each)}>
-              <a href={`#/data/${addressOf(each)}/${view}`} aria-current={each === chosen ? 'true' : undefined}>
-                <b>{titleOf(each)}</b>
-                <small>
-                  {total(
-                    t('{docs} document(s), {partitions} partition(s)', {
-                      docs: number(each.doc_num),
-                      partitions: number(each.partition_num),
-                    }),
-                    hasFaults(each),
-                  )}
-                </small>
-              </a>
-            </li>
-          ))}
-        </ul>
-      </nav>
+    <div class={listed === undefined ? undefined : spaces.length > 1 ? 'data' : 'data single'}>
+      {listed !== undefined && (
+        <nav aria-label={t('Spaces')} class="spaces">
+          <h2>{t('Spaces')}</h2>
+          <ul>
+            {spaces.map((each) => (
+              <li key={addressOf(each)}>
+                <a href={`#/data/${addressOf(each)}/${view}`} aria-current={each === chosen ? 'true' : undefined}>
+                  <b>{titleOf(each)}</b>
+                  <small>
+                    {total(
+                      t('{docs} document(s), {partitions} partition(s)', {
+                        docs: number(each.doc_num),
+                        partitions: number(each.partition_num),
+                      }),
+                      hasFaults(each),
+                    )}
+                  </small>
+                </a>
+              </li>
+            ))}
+          </ul>
+        </nav>
+      )}
       <div class="space" key={address}>
         <div class="title">
           <h1>{titleOf(chosen)}</h1>
@@ -99,11 +113,16 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
             ))}
           </nav>
         </div>
-        {(failure !== null || hasFaults(chosen)) && (
+        {(isFailing || hasFaults(chosen)) && (
           <div class="card">
-            {failure !== null && (
+            {isFailing && (
               <p class="failure" role="alert">
-                {t('The spaces and their counts may be out of date: {reason}', {reason: messageOf(failure)})}
+                {t(
+                  listed === undefined
+                    ? 'The list of spaces and the sizes are missing: {reason}'
+                    : 'The spaces and their counts may be out of date: {reason}',
+                  {reason: messageOf(failure)},
+                )}
               </p>
             )}
             {hasFaults(chosen) && (
@@ -116,7 +135,39 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
           </div>
         )}
         {View === undefined ? <NoView name={view} /> : <View space={chosen} />}
+        {isDenied && (
+          <p class="fine">
+            {t('The list of spaces and the sizes are missing: {reason}', {reason: messageOf(failure)})}
+          </p>
+        )}
       </div>
     </div>
+  )
+}
+
+function OpenByName() {
+  const open = (event: SubmitEvent) => {
+    event.preventDefault()
+    const name = String(new FormData(event.currentTarget as HTMLFormElement).get('space'))
+    location.assign(`#/data/${name.trim().split('/').map(encodeURIComponent).join('/')}`)
+  }
+  return (
+    <form class="by-name" onSubmit={open}>
+      <p>
+        {t(
+          'The list of spaces needs a master, ResourceDB and ResourceSpace. A space that you name needs only ResourceDocument.',
+        )}
+      </p>
+      <input
+        name="space"
+        aria-label={t('Space')}
+        placeholder="DB/SPACE"
+        title="DB/SPACE"
+        pattern="[^\/]+/[^\/]+"
+        autocapitalize="off"
+        required
+      />
+      <button type="submit">{t('Open')}</button>
+    </form>
   )
 }
