@@ -13,6 +13,8 @@ const chinese = {
   Password: '密码',
   'This cluster asks for an account. The first one is root, whose password is the signkey of the configuration.':
     '此集群需要账号。最初的账号是 root，其密码是配置中的 signkey。',
+  'The cluster no longer accepts the account {name}. Its password may have changed, or it has expired or was deleted.':
+    '集群不再接受账号 {name}。其密码可能已更改，或账号已过期或被删除。',
   'This was the state at {time}. There is no newer one: {reason}': '以下是 {time} 的状态，没有更新的状态：{reason}',
   'The router cannot read the metadata. Check that the masters run.':
     'router 无法读取元数据。请检查 master 是否在运行。',

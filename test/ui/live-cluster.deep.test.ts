@@ -247,6 +247,24 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     expect(faults).toEqual([])
   })
 
+  test('says why it asks for an account again, and then returns to the view', async () => {
+    await cluster.ask('POST', '/users', {name: 'ed', password: 'his first', role_name: 'defaultClusterAdmin'})
+    const {page, faults} = await visit(browser, url)
+    await page.getByLabel('User').fill('ed')
+    await page.getByLabel('Password').fill('his first')
+    await page.keyboard.press('Enter')
+    await page.getByRole('heading', {name: 'Server 3'}).waitFor()
+    await cluster.ask('PUT', '/users', {name: 'ed', password: 'his second'})
+    await page.getByText('no longer accepts the account ed.').waitFor()
+    await page.getByLabel('Password').fill('his second')
+    await page.keyboard.press('Enter')
+    await page.getByRole('heading', {name: 'Server 3'}).waitFor()
+    await cluster.ask('DELETE', '/users/ed')
+    await page.getByText('no longer accepts the account ed.').waitFor()
+    expect(await page.evaluate('sessionStorage.length')).toBe(0)
+    expect(faults).toEqual([])
+  })
+
   test('shows no space of another database than the address names', async () => {
     const {page, faults} = await signedIn('data/other')
     await page.getByText('There is no space other/*').waitFor()
