@@ -12,7 +12,7 @@ import {useAddress} from './address.js'
 import {accountName, signOut, whenAccountIsNeeded} from './api.js'
 import {ClusterView} from './cluster/cluster-view.js'
 import {SpacesView} from './data/spaces-view.js'
-import {NoView} from './parts.js'
+import {focusContent, NoView} from './parts.js'
 import {RequestsView} from './requests-view.js'
 import {RestView} from './rest-view.js'
 import {SignIn} from './sign-in.js'
@@ -35,10 +35,16 @@ function Page() {
     document.documentElement.lang = language === 'zh' ? 'zh-CN' : 'en'
   }, [language])
   const [view = 'cluster', ...rest] = path
+  // Tabs, bookmarks and the history tell views apart by it.
+  const [, word = 'Cluster'] = views.find(([name]) => name === view) ?? []
+  const title = `${rest.slice(0, 2).join('/') || t(word)} – Vearch`
+  useEffect(() => {
+    document.title = title
+  }, [title])
   const other = language === 'zh' ? 'en' : 'zh'
   return (
     <>
-      <button type="button" class="skip" onClick={() => document.getElementById('content')?.focus()}>
+      <button type="button" class="skip" onClick={focusContent}>
         {t('Skip to the content')}
       </button>
       <header class="bar">

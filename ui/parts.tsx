@@ -89,6 +89,12 @@ export function Failure({reason, needsWrite = false}: {readonly reason: unknown;
   )
 }
 
+/** In the Data view, the content begins after the list of spaces. */
+export function focusContent(): void {
+  const content = document.querySelector<HTMLElement>('.space') ?? document.getElementById('content')
+  content?.focus({preventScroll: true})
+}
+
 export function NoView({name}: {readonly name: string}) {
   return (
     <p class="failure" role="alert">

@@ -92,6 +92,7 @@ const chinese = {
   'The list of spaces needs a master, ResourceDB and ResourceSpace. A space that you name needs only ResourceDocument.':
     '空间列表需要 master 以及权限 ResourceDB 和 ResourceSpace。按名称打开空间只需要 ResourceDocument。',
   Open: '打开',
+  'Find a space': '查找空间',
   'Search a space': '搜索空间',
   'There is no space {name}': '空间 {name} 不存在',
   'There are no spaces yet. This makes one with documents from a file:': '还没有空间。以下命令用文件中的文档创建一个：',
@@ -200,6 +201,7 @@ const chinese = {
   'time of a search': '搜索用时',
   'None of the random documents has this vector.': '随机选取的文档都没有此向量。',
   Map: '地图',
+  'The code of the map was not loaded. Reload the page.': '地图的代码未能加载。请重新加载页面。',
   'Colour by': '着色字段',
   'Laying out the vectors…': '正在布局向量…',
   '{count} random document(s). Near ones are similar; the axes mean nothing.':

@@ -269,6 +269,30 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(faults).toEqual([])
   })
 
+  test('among many spaces, the chosen one is in sight, and the keyboard need not go through the list', async () => {
+    const {page, faults} = await open('rest')
+    await changeSpaces(page, (all) =>
+      all.slice(0, 1).flatMap((first) => Array.from({length: 200}, (_, n) => ({...first, space_name: `s${n}`}))),
+    )
+    const expectTabToReachSpace = async () => {
+      await page.locator('.space:focus').waitFor()
+      await page.keyboard.press('Tab')
+      await texts(page, '.tabs :focus').toEqual(['Search'])
+    }
+    await page.evaluate(`location.hash = '#/data/db/s150/schema'`)
+    const place = async () => (await page.getByRole('link', {name: 'db/s150'}).boundingBox())?.y ?? -1
+    await expect.poll(place, {timeout: 20_000}).toSatisfy((y: number) => y >= 0 && y < 860)
+    await page.getByRole('button', {name: 'Skip to the content'}).press('Enter')
+    await expectTabToReachSpace()
+    await page.getByLabel('Find a space').fill('S19')
+    await texts(page, '.spaces b').toHaveLength(11)
+    await page.keyboard.press('Tab')
+    await page.keyboard.press('Enter')
+    await expectTabToReachSpace()
+    await expect.poll(() => page.title()).toBe('db/s19 – Vearch')
+    expect(faults).toEqual([])
+  })
+
   test('the same search is sent again, with its facets and its exact search', async () => {
     await addSpace('again', [
       {name: 'text', type: 'string', index: {type: 'FTS'}},

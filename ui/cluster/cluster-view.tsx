@@ -25,7 +25,7 @@ export function ClusterView() {
     )
   }
   const isOld = failure !== null
-  const time = new Date(overview.takenAt).toLocaleTimeString()
+  const time = new Date(overview.takenAt).toLocaleString()
   return (
     <>
       {isOld && (

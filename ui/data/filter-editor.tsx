@@ -1,4 +1,5 @@
 /** Filters as rows of a form. A row without a value has no effect yet. One with a wrong value has none either, and says so. */
+import {useRef} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {setParameters} from '../address.js'
 import {exactNumber} from '../api.js'
@@ -98,6 +99,7 @@ interface Props {
 }
 
 export function FilterEditor({fields, state}: Props) {
+  const adding = useRef<HTMLButtonElement>(null)
   const [first] = fields
   const {rows, operator} = state
   if (first === undefined && rows.length === 0)
@@ -123,14 +125,22 @@ export function FilterEditor({fields, state}: Props) {
             type="button"
             class="quiet"
             aria-label={t('Remove this filter')}
-            onClick={() => setFilter({...state, rows: rows.toSpliced(at, 1)})}
+            onClick={() => {
+              setFilter({...state, rows: rows.toSpliced(at, 1)})
+              adding.current?.focus()
+            }}
           >
             ×
           </button>
         </div>
       ))}
       {first !== undefined && (
-        <button type="button" class="quiet" onClick={() => setFilter({...state, rows: [...rows, emptyRow(first)]})}>
+        <button
+          ref={adding}
+          type="button"
+          class="quiet"
+          onClick={() => setFilter({...state, rows: [...rows, emptyRow(first)]})}
+        >
           + {t('Add a filter')}
         </button>
       )}

@@ -129,7 +129,11 @@ function useMap(space: SpaceInfo, field: string): Mapped {
     const make = async () => {
       const dimension = (space.schema?.fields ?? []).find(({name}) => name === field)?.dimension ?? 1
       const count = Math.min(documentsMax, Math.ceil(numbersMax / dimension))
-      const [sample, {layOut}] = await Promise.all([sampleDocuments(space, count, signal), import('./embedding.js')])
+      const sample = await sampleDocuments(space, count, signal)
+      // After an upgrade, the router may have the file under another name.
+      const {layOut} = await import('./embedding.js').catch(() => {
+        throw new Error(t('The code of the map was not loaded. Reload the page.'))
+      })
       const documents = sample.documents.filter((document) => Array.isArray(document[field]))
       const show = (places: Places, share: number) =>
         setMapped({documents, among: sample.among, places, share, failure: null})

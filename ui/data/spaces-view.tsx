@@ -2,14 +2,15 @@
 import {useEffect, useState} from 'preact/hooks'
 import type {SpaceInfo} from '../../src/entity/report.js'
 import {accountName} from '../api.js'
-import {Command, Failure, isAccountRefusal, messageOf, NoView, Reasons, useLoaded} from '../parts.js'
+import {Command, Failure, focusContent, isAccountRefusal, messageOf, NoView, Reasons, useLoaded} from '../parts.js'
 import {SearchView} from '../search/search-view.js'
-import {number, t, total, type Word} from '../words.js'
+import {t, type Word} from '../words.js'
 import {loadRoutersSpace, loadSpaces} from './documents.js'
 import {DocumentsView} from './documents-view.js'
 import {addressOf, hasFaults, nameOf, titleOf} from './fields.js'
 import {MapView} from './map-view.js'
 import {SchemaView} from './schema-view.js'
+import {SpaceList} from './space-list.js'
 
 const views = [
   ['search', 'Search', SearchView],
@@ -26,7 +27,11 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
   const {value, failure, isLoading} = useLoaded(JSON.stringify([db, space, view, attempt]), (signal) =>
     loadSpaces(signal, db),
   )
-  useEffect(() => void scrollTo(0, 0), [db, space])
+  useEffect(() => {
+    scrollTo(0, 0)
+    // Otherwise the keyboard would have to go through the rest of the list.
+    if (document.activeElement?.matches('.spaces a')) focusContent()
+  }, [db, space])
   const spaces = (isAccountRefusal(failure) ? [] : (value ?? [])).toSorted((a, b) => inOrder(titleOf(a), titleOf(b)))
   const isNamed = (each: SpaceInfo) => each.db_name === (db ?? each.db_name) && nameOf(each) === (space ?? nameOf(each))
   const listed = spaces.find(isNamed)
@@ -79,30 +84,8 @@ export function SpacesView({path: [db, space, view = 'search']}: {readonly path:
   const isFailing = failure !== null && !isDenied
   return (
     <div class={listed === undefined ? undefined : spaces.length > 1 ? 'data' : 'data single'}>
-      {listed !== undefined && (
-        <nav aria-label={t('Spaces')} class="spaces">
-          <h2>{t('Spaces')}</h2>
-          <ul>
-            {spaces.map((each) => (
-              <li key={addressOf(each)}>
-                <a href={`#/data/${addressOf(each)}/${view}`} aria-current={each === chosen ? 'true' : undefined}>
-                  <b>{titleOf(each)}</b>
-                  <small>
-                    {total(
-                      t('{docs} document(s), {partitions} partition(s)', {
-                        docs: number(each.doc_num),
-                        partitions: number(each.partition_num),
-                      }),
-                      hasFaults(each),
-                    )}
-                  </small>
-                </a>
-              </li>
-            ))}
-          </ul>
-        </nav>
-      )}
-      <div class="space" key={address}>
+      {listed !== undefined && <SpaceList spaces={spaces} chosen={listed} view={view} />}
+      <div class="space" key={address} tabIndex={-1}>
         <div class="title">
           <h1>{titleOf(chosen)}</h1>
           <nav class="tabs" aria-label={titleOf(chosen)}>
