@@ -1,4 +1,4 @@
-/** The mark of `POST /partitions/resource_limit` while a replica moves, on real processes. */
+/** The mark of `POST /partitions/resource_limit` while a replica moves or partitions change, on real processes. */
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
 import {until} from '../harness/until.js'
@@ -36,4 +36,11 @@ it('a moved replica refuses documents until the mark is cleared', async () => {
   await mark(false)
   await move()
   expect(await write()).toMatchObject({total: 1})
+})
+
+it('the partitions that replace marked ones get their documents and their mark', async () => {
+  await mark(true)
+  await cluster.ask('PUT', '/dbs/db/spaces/s?timeout=30000', {partition_num: 2})
+  expect(await cluster.ask('POST', '/document/query', {...at, document_ids: ['a']})).toMatchObject({total: 1})
+  expect(JSON.stringify(await write())).toContain('resource exhausted')
 })

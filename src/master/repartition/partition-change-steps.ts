@@ -38,11 +38,13 @@ import type {ErrorName} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {ConditionalWrite} from '../amend.js'
 import {addressOf, type Call, type Dependencies, liveServer, wallSeconds} from '../dependencies.js'
+import {observeGroup} from '../replicas/observe-group.js'
 import {
   type CallOutcome,
   callLeader,
   callServer,
   everyReplica,
+  onAll,
   onEach,
   requireValues,
 } from '../servers/partition-servers.js'
@@ -128,7 +130,17 @@ export class PartitionChangeSteps {
       if (dependencies.clock.wallMs() / 1_000 - change.began < electionSecondsMax) return null
       throw new CodedError('PARTITION_NO_LEADER', `the new partitions [${waiting}] have elected no leader`)
     }
+    await this.#passOnMark(stored.value, change, call)
     return this.#enter(stored, change.replaces === undefined ? 'switching' : 'copying', call)
+  }
+
+  /** Only the replicas store an operator's mark. A later request for it goes to the new partitions as well. */
+  async #passOnMark(space: Space, {partitions}: PartitionChange, call: Call): Promise<void> {
+    const groups = await onEach(space.partitions, (old) => observeGroup(this.dependencies, space, old, [], call))
+    if (!valuesOf(groups).some(({leader}) => leader?.isMarked)) return
+    await onAll(everyReplica(partitions), call, ({id, node}, own) =>
+      callServer(this.dependencies, node, 'setResourceLimit', {partitionIds: [id], exhausted: true}, own),
+    )
   }
 
   async #copy(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {

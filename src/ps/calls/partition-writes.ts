@@ -181,7 +181,8 @@ export class PartitionWrites {
   /** Errors: GUARD_FAILED if this copy is stale, or if the partition is not the target of a repartitioning. */
   async takeDocuments({source, since, until, documents, gone}: PsRequest<'takeDocuments'>): Promise<void> {
     if (this.parts.settings.mustMeasure(documents.length)) await this.parts.settings.measureDisk()
-    this.#assertRoom()
+    // An operator's mark is against new documents, and these exist already.
+    if (this.parts.settings.isOutOfResources) this.#assertRoom()
     // Validates the batch before it is proposed: every entry in the log must be decodable.
     decodeDocuments(documents)
     const fieldsVersion = fieldsVersionOf(this.parts.opened().state.space)

@@ -64,6 +64,10 @@ export class ReplicaSettings {
     return this.#stored.exhausted
   }
 
+  get isOutOfResources(): boolean {
+    return this.#outOfResources
+  }
+
   get exhausted(): boolean {
     return this.#stored.exhausted || this.#outOfResources
   }
