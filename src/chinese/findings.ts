@@ -158,6 +158,8 @@ export const findingsChinese = {
     '内存已用 {used}，超过上限 {limit}（resource_limit_rate）：其上的分区拒绝写入',
   'it refuses writes: its leader, node {leader}, is out of disk space or memory':
     '拒绝写入：主副本所在的节点 {leader} 磁盘空间或内存不足',
+  'it refuses writes: an operator has marked it as exhausted; to lift the mark, send POST /partitions/resource_limit with {body} to a master':
+    '拒绝写入：运维人员已将它标记为资源耗尽；要取消标记，请向 master 发送 POST /partitions/resource_limit，请求体为 {body}',
   'it refuses writes: the disk of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)':
     '拒绝写入：主副本所在的节点 {leader} 磁盘已用 {used}，超过上限 {limit}（resource_limit_rate）',
   'it refuses writes: the memory of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)':

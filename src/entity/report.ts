@@ -43,6 +43,8 @@ export interface PartitionInfo {
   readonly catching_up?: true
   /** Set while the replica answers no reads, because it has applied no entries for a while although there are some. */
   readonly stalled?: true
+  /** Set while the replica has the mark of `POST /partitions/resource_limit`, with which it refuses new documents. */
+  readonly marked?: true
   /**
    * The nodes whose replicas store no new log entries, if the leader cannot confirm writes for that reason. It refuses further writes
    * meanwhile.

@@ -1,6 +1,7 @@
 /** The mark of `POST /partitions/resource_limit` while a replica moves or partitions change, on real processes. */
 import {afterAll, beforeAll, expect, it} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
+import {runCli} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 
 const at = {db_name: 'db', space_name: 's'}
@@ -43,4 +44,15 @@ it('the partitions that replace marked ones get their documents and their mark',
   await cluster.ask('PUT', '/dbs/db/spaces/s?timeout=30000', {partition_num: 2})
   expect(await cluster.ask('POST', '/document/query', {...at, document_ids: ['a']})).toMatchObject({total: 1})
   expect(JSON.stringify(await write())).toContain('resource exhausted')
+})
+
+it('doctor names the mark, and the request that it gives lifts the mark', async () => {
+  const marked = () => cluster.ask<{resourceExhausted: boolean}[]>('GET', '/partitions')
+  await until('the leaders report it', async () => (await marked()).every((one) => one.resourceExhausted))
+  const {stdout} = await runCli(['doctor', '--conf', cluster.conf])
+  const [, path = '', body = ''] =
+    /an operator has marked.* send POST (\S+) with (\{.*\}) to a master/.exec(stdout) ?? []
+  expect(stdout).not.toContain('out of disk space')
+  await cluster.ask('POST', path, JSON.parse(body))
+  expect(await write()).toMatchObject({total: 1})
 })

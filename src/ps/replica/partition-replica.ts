@@ -476,6 +476,7 @@ export class PartitionReplica {
       ...(notFollowing.length === 0 ? {} : {not_following: notFollowing}),
       ...(backedUpBytes === null ? {} : {backup_bytes: backedUpBytes}),
       ...(isStalled ? {stalled: true as const} : {}),
+      ...(this.settings.isMarked ? {marked: true as const} : {}),
     }
     return this.#deletedFile === null ? info : {...info, color: 'red', error: deletedWhileOpen(this.#deletedFile)}
   }

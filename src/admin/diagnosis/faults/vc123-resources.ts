@@ -1,8 +1,9 @@
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
 import {shellCommand} from '../../../entity/shell-word.js'
+import type {Space} from '../../../entity/space.js'
 import {percent, texts} from '../../messages/message.js'
 import {masterUrlOf} from '../../snapshot/answer.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, dbNameOf, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
 import {
@@ -30,6 +31,8 @@ const say = texts({
     'memory {used} full, above the limit of {limit} (resource_limit_rate): partitions on it refuse writes',
   'VC123.master': 'the disk that holds its metadata is {used} full; when it is full, this master cannot store changes',
   'VC123.closed': 'it refuses writes: its leader, node {leader}, is out of disk space or memory',
+  'VC123.marked':
+    'it refuses writes: an operator has marked it as exhausted; to lift the mark, send POST /partitions/resource_limit with {body} to a master',
   'VC123.diskClosed':
     'it refuses writes: the disk of its leader, node {leader}, is {used} full, above the limit of {limit} (resource_limit_rate)',
   'VC123.memoryClosed':
@@ -84,23 +87,33 @@ export const vc123 = doctorCheck({
         next: 'vearchctl doctor explain VC123',
       }
     }
-    for (const {id, record} of snapshot.partitions.values()) {
-      if (record?.value.resourceExhausted !== true) continue
+    for (const {id, record, listing, replicas} of snapshot.partitions.values()) {
+      // A partition that a change has replaced keeps its record for some seconds.
+      if (record?.value.resourceExhausted !== true || listing === null) continue
       const leader = record.value.leader_name || null
-      const use = uses.find(({node, isOver}) => isOver && node === leader)
+      const isMarked = leader !== null && replicas.get(leader)?.info?.marked
       yield {
         severity: 'critical',
         subject: ofPartition(id),
-        message:
-          use === undefined
-            ? say('VC123.closed', {leader})
-            : say(`VC123.${use.resource}Closed`, {leader, used: percent(use.share), limit: percent(use.limit)}),
         evidence: [recordEvidence(record, {resourceExhausted: true})],
-        next: use !== undefined && isLimitLow(use) ? raisedLimit(use.node, snapshot) : usageOf(leader, use?.resource),
+        ...(isMarked ? markAdvice(listing.space.value, snapshot) : shortageAdvice(leader, uses, snapshot)),
       }
     }
   },
 })
+
+function markAdvice(space: Space, snapshot: ClusterSnapshot) {
+  const body = {db_name: dbNameOf(snapshot.metadata, space.db_id), space_name: space.name, resource_exhausted: false}
+  const next = shellCommand`vearchctl space limits ${spaceName(snapshot, space)}`
+  return {message: say('VC123.marked', {body: JSON.stringify(body)}), next}
+}
+
+function shortageAdvice(leader: NodeId | null, uses: readonly ResourceUse[], snapshot: ClusterSnapshot) {
+  const use = uses.find(({node, isOver}) => isOver && node === leader)
+  if (use === undefined) return {message: say('VC123.closed', {leader}), next: usageOf(leader)}
+  const message = say(`VC123.${use.resource}Closed`, {leader, used: percent(use.share), limit: percent(use.limit)})
+  return {message, next: isLimitLow(use) ? raisedLimit(use.node, snapshot) : usageOf(leader, use.resource)}
+}
 
 /**
  * A leader on a full server refuses its partition's writes. Another replica can take them; the only one has to move. Null if the
