@@ -149,6 +149,9 @@ it('the undelete of a range warns that an id that was written meanwhile exists t
   await cluster.ask('POST', '/document/delete', ofId)
   await write()
   await until('one is left', async () => (await found()) === 1)
+  await change('space', 'ranges', 'drop', 'db/twins', 'to2020')
+  const answer = await cluster.ask('POST', '/dbs/db/spaces/twins/undelete?range=to2020&timeout=30000')
+  expect(answer).toMatchObject({warning: expect.stringContaining('an id can exist twice')})
   await change('space', 'delete', 'db/twins', '--purge')
 })
 

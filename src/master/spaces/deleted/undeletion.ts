@@ -34,9 +34,13 @@ export interface Undeleted {
   readonly partitions: readonly number[]
   /** Aliases that stand for another space by now, and stay so. */
   readonly aliases_taken: readonly string[]
+  /** Only for a range. */
+  readonly warning?: string
 }
 
 type Restoration = ConditionalWrite & {space: Space; taken: readonly string[]}
+
+const idsTwice = 'documents written while the range was dropped stay in the next range, so an id can exist twice'
 
 const pollMs = 100
 /** The answer is sent this long before the request's deadline. */
@@ -83,7 +87,8 @@ export class Undeletion {
     })
     log.info('master.deletion.undone', {space: space.name, id: space.id, range: named.range})
     await this.#whenServing(deletion.space, call)
-    return {space_name: space.name, partitions: deletion.returning ?? [], aliases_taken: taken}
+    const undeleted = {space_name: space.name, partitions: deletion.returning ?? [], aliases_taken: taken}
+    return named.range === undefined ? undeleted : {...undeleted, warning: idsTwice}
   }
 
   async #find(named: DeletedName, call: Call): Promise<Stored<DeletionRecord>> {
