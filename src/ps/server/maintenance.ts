@@ -174,6 +174,7 @@ export class Maintenance {
     this.#settingsDueAt = Infinity
     const serving = this.kept.opened().filter(({stopped}) => !stopped)
     for (const partitions of groupBy(serving, ({space}) => space.id).values()) {
+      // A replica may have stopped while earlier spaces were read, and `space` throws then.
       const space = partitions.find(({stopped}) => !stopped)?.space
       const reading = space && this.host.settingsOf?.(space)
       await Promise.all(partitions.map((partition) => partition.followSettings(reading)))

@@ -14,7 +14,7 @@ import {eligibleServers, place} from '../../../master/spaces/placement.js'
 import {type Message, texts} from '../../messages/message.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {type ClusterSnapshot, originOf} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, nodeReport, originOf} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {idsInUse} from '../../snapshot/ids-in-use.js'
 import {replicasByNode} from '../../snapshot/replica-facts.js'
@@ -201,7 +201,7 @@ function serverVerdict({nodes, settings}: ClusterSnapshot, node: NodeId, replica
   if (answer?.answered === false && answer.noAnswer.reason !== 'notAsked') {
     return {verdict: 'out', detail: say('creation.silent', {detail: answer.noAnswer.detail})}
   }
-  const stats = answer?.answered === true ? answer.value.stats : null
+  const stats = nodeReport({nodes}, node)?.stats
   const percent = stats?.fs.used_percent ?? 0
   if (percent < (stats?.resource_limit_rate ?? settings.resourceLimitRate) * 100)
     return {verdict: 'ok', detail: say('creation.open', {replicas})}
