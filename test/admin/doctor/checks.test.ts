@@ -1399,6 +1399,18 @@ test('a check is never reported as ok if its sources could not be asked', () => 
   }
 })
 
+test('the repair of a missing record is advised only if a leader can tell what belongs in it', () => {
+  const advice = (Leader: number) => {
+    const broken = fixture((cluster) => {
+      cluster.records.delete(keys.partition(partitionId(1)))
+      for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader})
+    })
+    return ['VC105', 'VC109'].map((code) => findingsOf(checkOf(code), broken)[0]?.next)
+  }
+  expect(advice(1)).toEqual(['vearchctl repair VC105 1', 'vearchctl repair VC105'])
+  expect(advice(0)).toEqual(['vearchctl why partition 1', 'vearchctl why partition 1'])
+})
+
 test('a full server passes on what others can lead, and has to give up an only replica', () => {
   const nextFor = (change: (cluster: ClusterFixture) => void) => {
     const full = fixture((cluster) => {

@@ -17,7 +17,7 @@ export const vc105 = doctorCheck({
   *check(snapshot) {
     for (const observed of servingPartitions(snapshot)) {
       if (observed.record !== null || observed.broken !== null) continue
-      const {id, listing} = observed
+      const {id, listing, raft} = observed
       const nodes = [...new Set([...running(observed), ...holdersOf(observed)].map(({node}) => node))]
       yield {
         subject: ofPartition(id),
@@ -26,7 +26,8 @@ export const vc105 = doctorCheck({
           recordEvidence(listing.space, {partitions: [id], replicas: listing.partition.replicas ?? []}),
           ...running(observed).map(({source, info}) => evidence(source, {has: id, doc_num: info.doc_num})),
         ],
-        next: `vearchctl repair VC105 ${id}`,
+        // The repair takes the record from the leader.
+        next: raft?.leader == null ? `vearchctl why partition ${id}` : `vearchctl repair VC105 ${id}`,
       }
     }
   },

@@ -62,7 +62,8 @@ export const vc109 = doctorCheck({
         next:
           deletion !== null
             ? `vearchctl meta undo ${deletion.txn}`
-            : (first ?? (ids.every(isListed) ? 'vearchctl repair VC105' : `vearchctl partitions disk --node ${node}`)),
+            : (first ??
+              (ids.every(isListed) ? recordRemedy(ids, snapshot) : `vearchctl partitions disk --node ${node}`)),
       }
     })
     return [
@@ -101,6 +102,12 @@ function spaceFinding(snapshot: ClusterSnapshot, {space, lacking}: StoredSpace):
     evidence: [keyEvidence(snapshot, key, {partitions: space.partitions.map(({id}) => id)})],
     next: db === undefined ? `${recover}  # replace DB with the name of its db` : recover,
   }
+}
+
+/** The repair takes each record from the partition's leader. */
+function recordRemedy(ids: readonly PartitionId[], {partitions}: ClusterSnapshot): string {
+  const leaderless = ids.find((id) => partitions.get(id)?.raft?.leader == null)
+  return leaderless === undefined ? 'vearchctl repair VC105' : `vearchctl why partition ${leaderless}`
 }
 
 /** A server that starts does not open what has no record. `explained` are the partitions of other findings. */
