@@ -7,7 +7,8 @@ import {
   type RequestLimit,
   type SlowSearchIsolation,
 } from '../entity/cluster-config.js'
-import type {NodeId, PartitionId} from '../entity/ids.js'
+import type {NodeId} from '../entity/ids.js'
+import {groupBy} from '../entity/maps.js'
 import {everyPartition} from '../entity/partition-change.js'
 import {isUnderWay} from '../entity/replica-change.js'
 import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
@@ -15,7 +16,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {putRecord, unchanged} from '../meta/repository.js'
 import {amend, asRead} from './amend.js'
 import {type Call, type Dependencies, findDb, findSpace} from './dependencies.js'
-import {callServer, everyReplica, onEach} from './servers/partition-servers.js'
+import {type CallOutcome, callServer, everyReplica, onEach, requireValues} from './servers/partition-servers.js'
 
 export interface ResourceLimit {
   /** Accepted without effect, as in Vearch. */
@@ -90,10 +91,10 @@ export class Settings {
       return {transaction, result: {space: found.value, merged}}
     })
     const request = {owner: identityOf(space), config: merged}
-    const {failures} = await this.#onReplicas(replicasIn([space]), (partitionId, node) =>
+    const outcomes = await onEach(replicasIn([space]), ({id: partitionId, node}) =>
       callServer(this.dependencies, node, 'setEngineConfig', {partitionId, ...request}, call),
     )
-    return withFailures({...config, id: space.id, db_id: space.db_id}, failures)
+    return withFailures({...config, id: space.id, db_id: space.db_id}, outcomes)
   }
 
   /** Errors: the first server's error if no server could be updated, in which case nothing has changed. */
@@ -107,12 +108,11 @@ export class Settings {
     const added = changes
       .filter(({value}) => isUnderWay(value) && spaces.some(({id}) => id === value.space_id))
       .flatMap(({value: {partition_id: id, add: node}}) => (node === undefined ? [] : {id, node}))
-    const {failures, isAnyDone} = await this.#onReplicas([...replicasIn(spaces), ...added], (partitionId, node) =>
-      callServer(this.dependencies, node, 'setResourceLimit', {partitionIds: [partitionId], exhausted}, call),
+    const outcomes = await onEach([...replicasIn(spaces), ...added], ({id, node}) =>
+      callServer(this.dependencies, node, 'setResourceLimit', {partitionIds: [id], exhausted}, call),
     )
-    const [first] = failures.values()
-    if (first !== undefined && !isAnyDone) throw first
-    return withFailures(limit, failures)
+    if (!outcomes.some(({ok}) => ok)) requireValues(outcomes)
+    return withFailures(limit, outcomes)
   }
 
   get #keys() {
@@ -126,19 +126,6 @@ export class Settings {
     const db = await findDb(this.dependencies, dbName, call)
     if (spaceName) return [(await findSpace(this.dependencies, db, spaceName, call)).value]
     return (await repository.spacesOf(db.value.id, call)).items.map(({value}) => value)
-  }
-
-  async #onReplicas(
-    replicas: ReturnType<typeof replicasIn>,
-    work: (id: PartitionId, node: NodeId) => Promise<unknown>,
-  ) {
-    const outcomes = await onEach(replicas, ({id, node}) => work(id, node))
-    const failures = new Map<NodeId, CodedError>()
-    for (const outcome of outcomes) {
-      const {node} = outcome.item
-      if (!outcome.ok && !failures.has(node)) failures.set(node, outcome.error)
-    }
-    return {failures, isAnyDone: outcomes.some(({ok}) => ok)}
   }
 
   async #get<T>(key: string, fallback: T, call: Call): Promise<T> {
@@ -156,7 +143,11 @@ function replicasIn(spaces: readonly Space[]) {
   return everyReplica(spaces.flatMap(everyPartition))
 }
 
-function withFailures<Setting>(setting: Setting, failures: ReadonlyMap<NodeId, CodedError>): Applied<Setting> {
-  const not_applied = [...failures].map(([node_id, {message: error}]) => ({node_id, error}))
+type Told = CallOutcome<unknown> & {readonly item: {readonly node: NodeId}}
+
+/** Names each server that has failed once, with its first error. */
+function withFailures<Setting>(setting: Setting, outcomes: readonly Told[]): Applied<Setting> {
+  const failures = outcomes.flatMap((one) => (one.ok ? [] : {node_id: one.item.node, error: one.error.message}))
+  const not_applied = [...groupBy(failures, ({node_id}) => node_id).values()].flatMap(([first]) => first ?? [])
   return {...setting, ...(not_applied.length === 0 ? {} : {not_applied})}
 }
