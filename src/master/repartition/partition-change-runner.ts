@@ -115,7 +115,7 @@ export class PartitionChangeRunner {
         log.warn('master.partitions.delayed', {space: name, id, change: change.id, error: error.message})
       this.#delays.set(id, error.message)
       const isLost = staysFailed(error) || this.#isStuck(change, id)
-      return isLost && mayBeUndone(change) ? this.steps.undo(stored, error, call()) : null
+      return isLost && mayBeUndone(change) ? this.steps.undo(stored, change, error, call()) : null
     }
   }
 

@@ -32,7 +32,7 @@ import {
   partitionRole,
   withPartitions,
 } from '../../entity/partition-change.js'
-import {identityOf, type PartitionChange, type PartitionChangeState, type Space} from '../../entity/space.js'
+import {identityOf, type PartitionChange, type Space} from '../../entity/space.js'
 import {CodedError} from '../../errors/coded-error.js'
 import type {ErrorName} from '../../errors/codes.js'
 import {putRecord, type Stored, unchanged} from '../../meta/repository.js'
@@ -111,8 +111,8 @@ export class PartitionChangeSteps {
   }
 
   /** Begins to undo the change. Has no effect if the record has changed. */
-  undo(stored: Stored<Space>, {code, message}: CodedError, call: Call): Promise<StepOutcome> {
-    return this.#enter(stored, 'undoing', call, {error: {code, msg: message}})
+  undo(stored: Stored<Space>, change: PartitionChange, {code, message}: CodedError, call: Call): Promise<StepOutcome> {
+    return this.#enter(stored, {...change, state: 'undoing', error: {code, msg: message}}, call)
   }
 
   /** Creates the replicas that do not exist yet. Idempotent. */
@@ -131,7 +131,7 @@ export class PartitionChangeSteps {
       throw new CodedError('PARTITION_NO_LEADER', `the new partitions [${waiting}] have elected no leader`)
     }
     await this.#passOnMark(stored.value, change, call)
-    return this.#enter(stored, change.replaces === undefined ? 'switching' : 'copying', call)
+    return this.#enter(stored, {...change, state: change.replaces === undefined ? 'switching' : 'copying'}, call)
   }
 
   /** Only the replicas store an operator's mark. A later request for it goes to the new partitions as well. */
@@ -152,7 +152,7 @@ export class PartitionChangeSteps {
       await this.dependencies.clock.sleep(indexPollMs, call.signal)
       return stored
     }
-    return this.#enter(stored, 'sealed', call)
+    return this.#enter(stored, {...change, state: 'sealed'}, call)
   }
 
   /** Whether the new partitions are indexed well enough to serve searches, or no automatic build is going to begin. */
@@ -185,10 +185,10 @@ export class PartitionChangeSteps {
     const isComplete = copies.every(
       ({docid, nextDocid, waiting, isSealed}) => isSealed && waiting === 0 && docid >= nextDocid,
     )
-    if (copies.length > 0 && isComplete) return this.#enter(stored, 'switching', call)
+    if (copies.length > 0 && isComplete) return this.#enter(stored, {...change, state: 'switching'}, call)
     if (!isLate()) return stored
     this.dependencies.log.warn('master.partitions.unsealed', {space: name, id, change: change.id})
-    return this.#enter(stored, 'copying', call)
+    return this.#enter(stored, {...change, state: 'copying'}, call)
   }
 
   #noteProgress({id, name}: Space, copies: readonly {docid: number; nextDocid: number; waiting: number}[]): void {
@@ -232,7 +232,7 @@ export class PartitionChangeSteps {
     const left = everyPartition(space).filter(({id}) => !replaces.includes(id))
     const after = {...withPartitions(space, left, partition_rule), partition_num}
     const removal = old.length === 0 ? nothing : await this.removal.removalOf(space, old, call, {graceSeconds})
-    const ended = await this.#end(stored, after, 'done', removal, call)
+    const ended = await this.#end(stored, after, {...change, state: 'done'}, removal, call)
     if (ended === null) return null
     this.dependencies.log.info('master.partitions.changed', {
       space: space.name,
@@ -248,12 +248,13 @@ export class PartitionChangeSteps {
     return null
   }
 
-  async #undo(stored: Stored<Space>, {replaces = [], partitions}: PartitionChange, call: Call): Promise<StepOutcome> {
+  async #undo(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
     const {value: space} = stored
+    const {replaces = [], partitions} = change
     const old = space.partitions.filter(({id}) => replaces.includes(id))
     await this.#tell(space, old, call)
     const removal = await this.removal.removalOf(space, partitions, call, {isUnused: replaces.length === 0})
-    const ended = await this.#end(stored, space, 'undone', removal, call)
+    const ended = await this.#end(stored, space, {...change, state: 'undone'}, removal, call)
     if (ended === null) return null
     const error = ended.value.partition_change?.error?.msg
     this.dependencies.log.warn('master.partitions.undone', {space: space.name, id: space.id, error})
@@ -296,36 +297,20 @@ export class PartitionChangeSteps {
     }
   }
 
-  async #enter(
-    stored: Stored<Space>,
-    state: PartitionChangeState,
-    call: Call,
-    more: Pick<PartitionChange, 'error'> = {},
-  ): Promise<StepOutcome> {
+  async #enter(stored: Stored<Space>, next: PartitionChange, call: Call): Promise<StepOutcome> {
     const {value: space} = stored
-    const {partition_change: change} = space
-    if (change === undefined) return null
-    const after = {...space, partition_change: {...change, ...more, state}, version: space.version + 1}
+    const after = {...space, partition_change: next, version: space.version + 1}
     const written = await this.#write(stored, after, nothing, call)
     const {log} = this.dependencies
     if (written !== null)
-      log.info('master.partitions.step', {space: space.name, id: space.id, change: change.id, state})
+      log.info('master.partitions.step', {space: space.name, id: space.id, change: next.id, state: next.state})
     return written
   }
 
-  #end(
-    stored: Stored<Space>,
-    after: Space,
-    state: 'done' | 'undone',
-    removal: ConditionalWrite,
-    call: Call,
-  ): Promise<StepOutcome> {
-    const {partition_change: change, version} = stored.value
-    if (change === undefined) return Promise.resolve(null)
-    const {partition_rule: _, replaces: __, ...rest} = change
-    const ended = wallSeconds(this.dependencies.clock)
-    const partition_change: PartitionChange = {...rest, state, partitions: [], ended}
-    return this.#write(stored, {...after, partition_change, version: version + 1}, removal, call)
+  #end(stored: Stored<Space>, after: Space, last: PartitionChange, removal: ConditionalWrite, call: Call) {
+    const {partition_rule: _, replaces: __, ...rest} = last
+    const partition_change: PartitionChange = {...rest, partitions: [], ended: wallSeconds(this.dependencies.clock)}
+    return this.#write(stored, {...after, partition_change, version: stored.value.version + 1}, removal, call)
   }
 
   /** Null if the record is no longer the one that was read. */
