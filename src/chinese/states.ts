@@ -29,6 +29,7 @@ export const statesChinese = {
     '节点 {node} 没有应用新的日志条目，也不响应读取：其磁盘可能已满或已无响应',
   'it refuses writes, because too few replicas store them: {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new':
     '它拒绝写入，因为保存新数据的副本不足：节点 {nodes} 没有保存任何新数据',
+  'it refuses writes: an operator has marked it as exhausted': '它拒绝写入：运维人员已将它标记为资源耗尽',
   'it refuses writes: its leader, node {leader}, is out of disk space or memory, or has reached its resource_limit_rate':
     '它拒绝写入：主副本所在的节点 {leader} 磁盘空间或内存不足，或已达到其 resource_limit_rate',
   '{nodes|node|nodes} {nodes} {nodes|has|have} stopped following the leader': '节点 {nodes} 已停止跟随主副本',

@@ -108,6 +108,17 @@ test.each<[string, Change, string, string | null, writable: boolean | null, read
     true,
   ],
   [
+    'a mark',
+    (cluster) => {
+      cluster.editPartition(1, {resourceExhausted: true})
+      cluster.changeInfo(1, 1, {marked: true})
+    },
+    'degraded',
+    'it refuses writes: an operator has marked it as exhausted',
+    false,
+    true,
+  ],
+  [
     'behind',
     (cluster) => cluster.editPartition(1, {status: {1: 1, 2: 1, 3: 2}}),
     'degraded',

@@ -58,6 +58,7 @@ const say = texts({
     'it refuses writes, because too few replicas store them: {nodes|node|nodes} {nodes} {nodes|stores|store} nothing new',
   'state.exhausted':
     'it refuses writes: its leader, node {leader}, is out of disk space or memory, or has reached its resource_limit_rate',
+  'state.marked': 'it refuses writes: an operator has marked it as exhausted',
   'state.isolated': '{nodes|node|nodes} {nodes} {nodes|gets|get} no new documents: no contact with the leader',
   'state.notFollowing': '{nodes|node|nodes} {nodes} {nodes|has|have} stopped following the leader',
   'state.failing': 'calls of clients fail at node {node}: {error}',
@@ -199,8 +200,11 @@ function degradation(
     const replay = replayOf(report)
     if (replay !== null) return ['degraded', say('state.replaying', {node, ...replay})]
   }
-  if (record?.resourceExhausted === true)
-    return ['degraded', say('state.exhausted', {leader: record.leader_name || null})]
+  if (record?.resourceExhausted === true) {
+    const leader = record.leader_name || null
+    const isMarked = leader !== null && reportOf(leader, observed)?.marked
+    return ['degraded', isMarked ? say('state.marked') : say('state.exhausted', {leader})]
+  }
   const unconfirmed = unconfirmedBy(observed)
   if (unconfirmed.length > 0) return ['degraded', say('state.unconfirmed', {nodes: unconfirmed})]
   const isolated = isolatedMembers(observed).filter((node) => contact(node) === 'up')
