@@ -65,10 +65,10 @@ export function backupRoutes(master: Master): RouteSpec[] {
         : restores.beginAll(db_name, request, context)
     }),
     route('GET', `${version}/progress`, ({params: {db_name = '', space_name = '', version_id = ''}}, context) =>
-      backups.progress(db_name, space_name, version_id, context),
+      backups.tasks.progress('backup', {db: db_name, space: space_name, version: version_id}, context),
     ),
     route('GET', '/restore/dbs/:db_name/spaces/:space_name/progress', ({params}, context) =>
-      restores.progress(params.db_name ?? '', params.space_name ?? '', context),
+      backups.tasks.progress('restore', {db: params.db_name ?? '', space: params.space_name ?? ''}, context),
     ),
     route('DELETE', version, remove({mustExist: true})),
     route('DELETE', `${version}/direct`, remove({mustExist: false})),

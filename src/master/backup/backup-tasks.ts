@@ -68,23 +68,15 @@ export class BackupTasks {
   async begin({kind, ...subject}: TaskSubject, call: Call): Promise<RunningTask> {
     const {repository} = this.dependencies
     const key = repository.keys.backupTask(kind, subject.db_name, subject.space_name)
-    await this.session.renew({signal: call.signal})
+    await this.session.renew(call)
     const lease = this.session.leaseId
     const claim = `${repository.keys.lock('backup')}/${lease}-${++this.#claims}`
-    const options = {signal: call.signal}
-    const excluding = kind === 'backup' ? [this.#removalKey(subject.db_name, subject.space_name)] : []
-    await amend(repository.store, options, async () => {
-      const known = await repository.record<BackupTask>(key, options)
-      if (known !== null && (await this.#isRunning(known.value, call))) throw stillRunning(kind, known.value)
-      for (const lock of excluding) {
-        if ((await repository.store.get(lock, options)) !== null)
-          throw beingRemoved(subject.db_name, subject.space_name)
-      }
+    await amend(repository.store, call, async () => {
+      const {known, compare} = await this.#requireIdle(kind, subject.db_name, subject.space_name, call)
       const now = wallSeconds(this.dependencies.clock)
       const progress = {status: 'running', total_tasks: 0, completed_tasks: 0, began: now, changed: now} as const
       const task: BackupTask = {...subject, ...progress, claim, completed: known?.value.completed ?? []}
       const claimed = {type: 'put', key: claim, value: `${subject.db_name}/${subject.space_name}`, lease} as const
-      const compare = [...asRead(key, known), ...excluding.map(absent)]
       return {transaction: {compare, then: [putRecord(key, task), claimed]}, result: undefined}
     })
     return new RunningTask(this.dependencies, this.background, key, claim)
@@ -134,16 +126,12 @@ export class BackupTasks {
   ): Promise<T> {
     const {repository} = this.dependencies
     const [taskKey, key] = [repository.keys.backupTask('backup', db, space), this.#removalKey(db, space)]
-    const options = {signal: call.signal}
-    await this.session.renew(options)
+    await this.session.renew(call)
     const lease = this.session.leaseId
     const value = `${lease}-${++this.#claims}`
     try {
-      const last = await amend(repository.store, options, async () => {
-        const known = await repository.record<BackupTask>(taskKey, options)
-        if (known !== null && (await this.#isRunning(known.value, call))) throw stillRunning('backup', known.value)
-        if ((await repository.store.get(key, options)) !== null) throw beingRemoved(db, space)
-        const compare = [...asRead(taskKey, known), absent(key)]
+      const last = await amend(repository.store, call, async () => {
+        const {known, compare} = await this.#requireIdle('backup', db, space, call)
         return {transaction: {compare, then: [{type: 'put', key, value, lease}]}, result: known}
       })
       const assertHeld = async () => {
@@ -185,6 +173,17 @@ export class BackupTasks {
       const isLast = task.version_id === version && completed.length === 0
       return isLast ? deleting(stored) : replacing(stored, {...task, completed})
     })
+  }
+
+  /** Returns the last task, and the conditions under which the space is still idle. A deletion does not exclude a restore. */
+  async #requireIdle(kind: BackupTaskKind, db: string, space: string, call: Call) {
+    const {repository} = this.dependencies
+    const [key, lock] = [repository.keys.backupTask(kind, db, space), this.#removalKey(db, space)]
+    const known = await repository.record<BackupTask>(key, call)
+    if (known !== null && (await this.#isRunning(known.value, call))) throw stillRunning(kind, known.value)
+    if (kind === 'restore') return {known, compare: asRead(key, known)}
+    if ((await repository.store.get(lock, call)) !== null) throw beingRemoved(db, space)
+    return {known, compare: [...asRead(key, known), absent(lock)]}
   }
 
   /** `isLost`: the task was running, and its master is gone. */

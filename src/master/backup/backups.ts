@@ -22,7 +22,7 @@ import {type Call, type Dependencies, findCreatedSpace, findDb, findDbName, rere
 import {callLeader, onAll} from '../servers/partition-servers.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
 import {BackedUpBytes} from './backed-up-bytes.js'
-import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
+import type {BackupTasks, RunningTask} from './backup-tasks.js'
 import {RemovalFence} from './removal-fence.js'
 
 export interface BackupRequest {
@@ -106,10 +106,6 @@ export class Backups {
     const same = {...request, version: begun.version_id, backupId: begun.backup_id}
     for (const name of rest) await this.begin(dbName, name, same, call)
     return begun
-  }
-
-  progress(db: string, space: string, version: string, call: Call): Promise<BackupProgress> {
-    return this.tasks.progress('backup', {db, space, version}, call)
   }
 
   /** Removes a version, also that of a space that does not exist any more. Returns the number of removed objects, 0 if there is none. */

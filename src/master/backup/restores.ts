@@ -19,7 +19,7 @@ import {type Call, type Dependencies, findDb, requireValidName, spaceOrNull} fro
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
 import type {SpaceContent, SpaceCreation} from '../spaces/space-creation.js'
-import type {BackupProgress, BackupTasks, RunningTask} from './backup-tasks.js'
+import type {BackupTasks, RunningTask} from './backup-tasks.js'
 import type {BegunBackup} from './backups.js'
 
 export interface RestoreRequest {
@@ -114,10 +114,6 @@ export class Restores {
     }
     if (begun === null) throw noBackup(store, `db:[${source.db}] of cluster ${source.cluster}`, request.version, [])
     return {backup_id: begun.backup_id, version_id: begun.version_id}
-  }
-
-  progress(db: string, space: string, call: Call): Promise<BackupProgress> {
-    return this.parts.tasks.progress('restore', {db, space}, call)
   }
 
   #contentOf({backup, run, source}: Origin, {storage, at}: RestoreRequest, task: RunningTask): SpaceContent {

@@ -128,7 +128,7 @@ export class ScheduledSpace {
   async #noteLoss(call: Call): Promise<void> {
     const version_id = this.#missing
     if (version_id === null) return
-    const {status} = await this.parts.backups.progress(this.#source.db, this.#source.space, version_id, call)
+    const {status} = await this.parts.backups.tasks.progress('backup', {...this.#source, version: version_id}, call)
     if (status === 'completed') this.state = {...this.state, lost: {version_id, at: this.#now}}
     this.#missing = null
   }
@@ -144,7 +144,7 @@ export class ScheduledSpace {
     await backups.begin(name.db, name.space, bytesPerSecond ? {...request, bytesPerSecond} : request, call)
     for (;;) {
       await env.clock.sleep(pollMs, call.signal)
-      const progress = await backups.progress(name.db, name.space, version, call)
+      const progress = await backups.tasks.progress('backup', name, call)
       const {status, waits_for, error = `backup ${version} is gone`} = progress
       // The reason for the last failure must not hide what holds up this attempt.
       if (waits_for && this.state.error) this.state = {...this.state, error: `the next attempt waits: ${waits_for}`}
