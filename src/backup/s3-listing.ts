@@ -7,30 +7,18 @@ const pagesMax = 20_000
 
 export class S3Listing {
   /** Without the prefix. With a delimiter, the folders are among them, and end with `/`. */
-  readonly #found = new Set<string>()
+  readonly found = new Set<string>()
+  /** The query for the next page; null after the last one. */
+  query: Readonly<Record<string, string>> | null
   readonly #tokens = new Set<string>()
-  #token: string | null = null
-  #isWhole = false
 
   constructor(
     private readonly bucket: string,
     private readonly prefix: string,
     private readonly hasDelimiter: boolean,
-  ) {}
-
-  /** The query for the next page; null after the last one. */
-  get query(): Readonly<Record<string, string>> | null {
-    if (this.#isWhole) return null
-    return {
-      // With this encoding the answer has no characters that XML cannot hold.
-      ...{'list-type': '2', 'encoding-type': 'url', prefix: this.prefix},
-      ...(this.hasDelimiter ? {delimiter: '/'} : {}),
-      ...(this.#token === null ? {} : {'continuation-token': this.#token}),
-    }
-  }
-
-  get found(): readonly string[] {
-    return [...this.#found]
+  ) {
+    // With this encoding the answer has no characters that XML cannot hold.
+    this.query = {'list-type': '2', 'encoding-type': 'url', prefix, ...(hasDelimiter ? {delimiter: '/'} : {})}
   }
 
   /** A page that is refused leaves no trace, so it can be asked for again. Throws ForeignAnswer and S3Failure. */
@@ -40,10 +28,9 @@ export class S3Listing {
     this.#assertAsked(page)
     const entries = this.#entriesOf(page)
     const token = this.#nextToken(page)
-    for (const entry of entries) this.#found.add(entry)
-    if (token === null) this.#isWhole = true
-    else this.#tokens.add(token)
-    this.#token = token
+    for (const entry of entries) this.found.add(entry)
+    if (token !== null) this.#tokens.add(token)
+    this.query = token === null ? null : {...this.query, 'continuation-token': token}
   }
 
   #assertAsked(page: XmlElement): void {
@@ -55,7 +42,7 @@ export class S3Listing {
     if (prefix !== this.prefix && decoded(prefix) !== this.prefix) throw wrong('is of another prefix')
     if (childText(page, 'StartAfter') || childText(page, 'Marker')) throw wrong('does not start at the beginning')
     const token = childText(page, 'ContinuationToken')
-    if (token && token !== this.#token) throw wrong('is not the page that was asked for')
+    if (token && token !== this.query?.['continuation-token']) throw wrong('is not the page that was asked for')
     if (childrenOf(page, 'Error').length > 0) throw wrong('has an error inside')
   }
 
@@ -75,7 +62,7 @@ export class S3Listing {
       ? keys.every((key) => !key.includes('/')) && folders.every((folder) => /^[^/]*\/$/.test(folder))
       : folders.length === 0
     if (!isGrouped) throw wrong('is not grouped as it was asked for')
-    if (new Set(keys).size < keys.length || keys.some((key) => this.#found.has(key))) throw wrong('repeats a key')
+    if (new Set(keys).size < keys.length || keys.some((key) => this.found.has(key))) throw wrong('repeats a key')
     const [count, entries] = [childText(page, 'KeyCount'), [...keys, ...folders]]
     // Some providers do not count folders.
     if (count !== undefined && count !== String(entries.length) && count !== String(keys.length))

@@ -148,7 +148,7 @@ export class S3Store implements ObjectStore {
     for (let query = listing.query; query !== null; query = listing.query) {
       await this.#call({method: 'GET', key: '', query}, signal, (answer) => listing.add(answer))
     }
-    return listing.found
+    return [...listing.found]
   }
 
   /** Returns what `understand` makes of the answer; repeats what may succeed later. */
