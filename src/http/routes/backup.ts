@@ -11,7 +11,7 @@ import {withoutUndefined} from '../../entity/json.js'
 import type {RequestContext} from '../../entity/request.js'
 import {allows, builtInRoles, rootRoleName} from '../../entity/role.js'
 import {type CodedError, paramError} from '../../errors/coded-error.js'
-import type {BackupRequest, BegunBackup} from '../../master/backup/backups.js'
+import type {BackupRequest} from '../../master/backup/backups.js'
 import type {RestoreRequest} from '../../master/backup/restores.js'
 import type {Master} from '../../master/master.js'
 import {bindFault, denied, statusByCode} from '../envelope.js'
@@ -32,10 +32,12 @@ export function backupRoutes(master: Master): RouteSpec[] {
     const body = method === 'GET' ? ({body: 'raw'} as const) : ({body: 'required', destination: destinationIn} as const)
     return {method, path, auth: 'user', errorStatus, handler, ...body}
   }
-  const wantedIn = async (body: unknown, context: RequestContext): Promise<Wanted> => {
-    const wanted = wantedTask(body)
-    await assertAllowed(master, wanted.request.storage, context, wanted.command)
-    return wanted
+  const begin: Handler = async ({params: {db_name: db = '', space_name: name}, body}, context) => {
+    const {command, request} = wantedTask(body)
+    await assertAllowed(master, request.storage, context, command)
+    if (command === 'backup')
+      return name === undefined ? backups.beginAll(db, request, context) : backups.begin(db, name, request, context)
+    return name === undefined ? restores.beginAll(db, request, context) : restores.begin(db, name, request, context)
   }
   const remove =
     ({mustExist}: {readonly mustExist: boolean}): Handler =>
@@ -51,19 +53,8 @@ export function backupRoutes(master: Master): RouteSpec[] {
       return {message: 'backup version deleted', db_name: db, space_name, version_id, deleted_count}
     }
   return [
-    route('POST', space, async ({params, body}, context): Promise<BegunBackup> => {
-      const {db_name = '', space_name = ''} = params
-      const {command, request} = await wantedIn(body, context)
-      return command === 'backup'
-        ? backups.begin(db_name, space_name, request, context)
-        : restores.begin(db_name, space_name, request, context)
-    }),
-    route('POST', '/backup/dbs/:db_name', async ({params: {db_name = ''}, body}, context): Promise<BegunBackup> => {
-      const {command, request} = await wantedIn(body, context)
-      return command === 'backup'
-        ? backups.beginAll(db_name, request, context)
-        : restores.beginAll(db_name, request, context)
-    }),
+    route('POST', space, begin),
+    route('POST', '/backup/dbs/:db_name', begin),
     route('GET', `${version}/progress`, ({params: {db_name = '', space_name = '', version_id = ''}}, context) =>
       backups.tasks.progress('backup', {db: db_name, space: space_name, version: version_id}, context),
     ),
