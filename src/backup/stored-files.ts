@@ -12,11 +12,13 @@ const blockBytes = 8 * 1024 * 1024
 /** The most blocks of one directory that are on their way at once. */
 const inFlightMax = 4
 
+export type FilesWrite = BlockWrite & {readonly onStored: (bytes: number) => void}
+
 export async function storeFiles(
   disk: Disk,
   directory: string,
   blocks: BlockStore,
-  options: BlockWrite & {readonly onStored: (bytes: number) => void},
+  options: FilesWrite,
 ): Promise<StoredFile[]> {
   const files: StoredFile[] = []
   await InFlight.during(async (inFlight) => {

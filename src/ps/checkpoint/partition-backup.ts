@@ -7,43 +7,30 @@
  * an empty engine.
  */
 import {blocksIn, encodeStoredPartition, readStoredPartition} from '../../backup/backup-catalogue.js'
-import type {ObjectStore} from '../../backup/object-calls.js'
+import type {ObjectStore, StoreEnv} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
-import {storeFiles, writeFiles} from '../../backup/stored-files.js'
+import {type FilesWrite, storeFiles, writeFiles} from '../../backup/stored-files.js'
 import type {PartitionSummary, StoredPartition} from '../../entity/backup.js'
-import type {Env} from '../../env/env.js'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import {paramError} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
 import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 import {type ReplayHost, replayShippedLog} from './log-replay.js'
-import type {TokenBucket} from './token-bucket.js'
-
-type BackupEnv = Pick<Env, 'disk' | 'clock' | 'random'>
 
 /** The log index and term assigned to a state that is restored from a backup. */
 const restoredEntry = {index: 1, term: 1} as const
 
-/** The rate limit and the progress of a backup. */
-export interface BackupPace {
-  /** Limits what is sent to the storage; null for no limit. */
-  readonly rate: TokenBucket | null
-  readonly onStored: (bytes: number) => void
-}
-
 /** Stores a checkpoint. Errors: those of the storage; DATA_CORRUPT if the checkpoint is damaged. */
 export async function storeCheckpoint(
-  env: BackupEnv,
+  env: StoreEnv,
   checkpoints: Checkpoints,
   checkpoint: Checkpoint,
   {partitionId, storage, source, mark, isFull, time}: PsRequest<'backUpPartition'> & {readonly time: number},
-  signal: AbortSignal,
-  {rate, onStored}: BackupPace,
+  {signal, pace, onStored}: Omit<FilesWrite, 'isFull'>,
 ): Promise<PartitionSummary> {
   const store = openObjectStore(storage, env)
   await assertShared(store, {partitionId, storage, mark}, signal)
-  const pace = rate === null ? undefined : (bytes: number) => rate.take(bytes, signal)
   const blocks = blocksIn(store, source)
   const {appliedIndex, term, nextDocid, documents, space} = await checkpoints.image(checkpoint)
   const files = await storeFiles(env.disk, engineDirectoryOf(checkpoint), blocks, {signal, isFull, onStored, pace})

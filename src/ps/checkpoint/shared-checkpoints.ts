@@ -77,10 +77,8 @@ export class SharedCheckpoints {
     const store = (checkpoint: Checkpoint) => {
       this.#backedUpBytes = 0
       const onStored = (bytes: number) => (this.#backedUpBytes = (this.#backedUpBytes ?? 0) + bytes)
-      return storeCheckpoint(this.parts.env, this.parts.checkpoints, checkpoint, {...request, time}, signal, {
-        rate,
-        onStored,
-      })
+      const options = {signal, onStored, pace: async (bytes: number) => rate?.take(bytes, signal)}
+      return storeCheckpoint(this.parts.env, this.parts.checkpoints, checkpoint, {...request, time}, options)
     }
     return this.#read(index, store)
       .catch((thrown: unknown) => {
