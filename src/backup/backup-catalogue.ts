@@ -3,7 +3,6 @@
 import {hash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
 import {encodeJson, isObject, parseJson, stringifyJson} from '../entity/json.js'
-import {getOrMake} from '../entity/maps.js'
 import {CodedError, dataCorrupt, isError} from '../errors/coded-error.js'
 import {tooNew} from '../errors/too-new.js'
 import {
@@ -171,11 +170,7 @@ export async function* backupFaults(
   signal: AbortSignal,
 ): AsyncGenerator<BackupFault> {
   const blocks = blocksIn(store, name)
-  const checked = new Map<string, Promise<CodedError | null>>()
-  const faultOf = async (sha256: string) => {
-    signal.throwIfAborted()
-    return getOrMake(checked, sha256, () => blocks.read(sha256, signal).then(() => null, damageOnly))
-  }
+  const faults = new Map<string, CodedError | null>()
   for (const partition of backup.partitions) {
     const state = await readStoredPartition(blocks, partition.state).catch(damageOnly)
     if (state instanceof CodedError) {
@@ -184,8 +179,10 @@ export async function* backupFaults(
     }
     for (const {path, blocks: stored} of state.files) {
       for (const sha256 of stored) {
-        const error = await faultOf(sha256)
-        if (error !== null) yield {partition, file: path, error}
+        signal.throwIfAborted()
+        if (!faults.has(sha256)) faults.set(sha256, await blocks.read(sha256, signal).then(() => null, damageOnly))
+        const error = faults.get(sha256)
+        if (error) yield {partition, file: path, error}
       }
     }
   }

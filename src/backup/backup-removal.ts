@@ -8,7 +8,7 @@
  * The order is: the object `completed`, the record, the blocks, the other objects of the version. So the same request
  * completes a removal that was interrupted.
  */
-import {CodedError, dataCorrupt, toCodedError} from '../errors/coded-error.js'
+import {CodedError, dataCorrupt, isError, toCodedError} from '../errors/coded-error.js'
 import {blockSizesOf, damageOnly, readListedBackup} from './backup-catalogue.js'
 import {
   type BackupName,
@@ -57,7 +57,8 @@ export async function removeBackup(store: ObjectStore, name: BackupName, lock: R
     if (!hasRecord && own.length === 0) return 0
     const {versions, used, unreadable} = await otherBackups(store, name, {lock, hasRecord})
     // Of two damaged backups, one must be the first to go.
-    if (unreadable !== null && hasRecord && !(await isDamaged(store, name))) throw unreadable
+    if (unreadable !== null && hasRecord && !isError(await blocksOrDamage(store, name), 'DATA_CORRUPT'))
+      throw unreadable
     const prefix = blocksOf(name)
     const unused = (await store.names(prefix)).filter((block) => blockName.test(block) && !used.has(block))
     const marks = own.filter((key) => key === completionKey(name))
@@ -133,10 +134,6 @@ async function blocksOrDamage(store: ObjectStore, name: BackupName): Promise<Ite
   } catch (thrown) {
     return damageOnly(thrown)
   }
-}
-
-async function isDamaged(store: ObjectStore, name: BackupName): Promise<boolean> {
-  return (await blocksOrDamage(store, name)) instanceof CodedError
 }
 
 function unknownBlocks(version: string, {detail}: CodedError): CodedError {

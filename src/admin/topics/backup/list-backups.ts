@@ -1,5 +1,11 @@
 /** What is in a storage of backups. It needs no cluster. */
-import {backupFaults, backupNames, newestBackup, readListedBackup} from '../../../backup/backup-catalogue.js'
+import {
+  backupFaults,
+  backupNames,
+  damageOnly,
+  newestBackup,
+  readListedBackup,
+} from '../../../backup/backup-catalogue.js'
 import {
   type BackedUpSpace,
   type BackupName,
@@ -14,7 +20,7 @@ import type {ObjectStore} from '../../../backup/object-calls.js'
 import {readVearchBackup, type VearchBackup, vearchFileFault} from '../../../backup/vearch-backup.js'
 import type {SpaceBackup} from '../../../entity/backup.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError, dataCorrupt, isError, misuse, notFound, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, dataCorrupt, misuse, notFound, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import type {Product} from '../../session/product/product.js'
 
@@ -204,7 +210,7 @@ export async function verifyBackups(
     const damaged = (partition: number | null, file: string | null, {message}: Error): BackupVerdict => ({
       ...{...named, partition, file, verdict: 'damaged', error: message},
     })
-    const backup = await readEither(store, name).catch(toCodedError)
+    const backup = await readEither(store, name).catch(damageOnly)
     if (backup === null) {
       if ((await store.names(versionPrefix(name))).length > 0)
         warnings.push(
@@ -212,13 +218,9 @@ export async function verifyBackups(
         )
       continue
     }
-    if (backup instanceof CodedError) {
-      if (backup.errorName !== 'DATA_CORRUPT') throw backup
-      rows.push(damaged(null, null, backup))
-      continue
-    }
     const before = rows.length
-    if ('missing' in backup) {
+    if (backup instanceof CodedError) rows.push(damaged(null, null, backup))
+    else if ('missing' in backup) {
       for (const id of backup.missing) rows.push(damaged(id, null, incomplete([id])))
       for (const {id, files} of backup.partitions) {
         for (const file of files) {
@@ -252,8 +254,7 @@ async function verifyLog(store: ObjectStore, name: BackupName, signal: AbortSign
     }
     return runs.length === 0 ? [] : [{...named, verdict: 'whole', error: null}]
   } catch (thrown) {
-    if (!isError(thrown, 'DATA_CORRUPT')) throw thrown
-    return [{...named, verdict: 'damaged', error: thrown.message}]
+    return [{...named, verdict: 'damaged', error: damageOnly(thrown).message}]
   }
 }
 
