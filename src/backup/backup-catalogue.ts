@@ -3,6 +3,7 @@
 import {hash} from 'node:crypto'
 import type {PartitionSummary, SpaceBackup, StoredPartition} from '../entity/backup.js'
 import {encodeJson, isObject, parseJson, stringifyJson} from '../entity/json.js'
+import {someAtOnce} from '../env/tasks/some-at-once.js'
 import {CodedError, dataCorrupt, isError} from '../errors/coded-error.js'
 import {tooNew} from '../errors/too-new.js'
 import {
@@ -19,7 +20,7 @@ import {
 } from './backup-layout.js'
 import {BlockStore, changedObject} from './block-store.js'
 import type {ObjectStore} from './object-calls.js'
-import {assertStored, blockSizes} from './stored-files.js'
+import {blockSizes, inFlightMax} from './stored-files.js'
 import {indexedVersions, listedVersions} from './version-index.js'
 
 /** The format of a backup's record, of its partition states and of the shipped log. In format 1, the files are those of zvec. */
@@ -35,7 +36,9 @@ export async function writeBackup(
   backup: SpaceBackup,
   signal: AbortSignal,
 ): Promise<void> {
-  await assertStored(blocksIn(store, name), await blockSizesOf(store, name, backup.partitions), signal)
+  await someAtOnce(await blockSizesOf(store, name, backup.partitions), inFlightMax, async ([sha256, bytes]) => {
+    if (bytes !== null) await blocksIn(store, name).assertSize(sha256, bytes, signal)
+  })
   signal.throwIfAborted()
   await writeSealedRecord(store, recordKey(name), 'backup', backup)
   if ((await readBackup(store, name)) !== null) return store.write(completionKey(name), new Uint8Array())

@@ -10,7 +10,7 @@ import type {BlockStore, BlockWrite} from './block-store.js'
 
 const blockBytes = 8 * 1024 * 1024
 /** The most blocks of one directory that are on their way at once. */
-const inFlightMax = 4
+export const inFlightMax = 4
 
 export type FilesWrite = BlockWrite & {readonly onStored: (bytes: number) => void}
 
@@ -51,20 +51,6 @@ export async function storeFiles(
 /** The size of each block of a file, in their order. */
 export function blockSizes({bytes, blocks}: StoredFile): (readonly [sha256: string, bytes: number])[] {
   return blocks.map((sha256, at) => [sha256, Math.min(blockBytes, bytes - at * blockBytes)])
-}
-
-/** Errors: DATA_CORRUPT if a block is missing or has another size. */
-export async function assertStored(
-  blocks: BlockStore,
-  sizes: ReadonlyMap<string, number | null>,
-  signal: AbortSignal,
-): Promise<void> {
-  await InFlight.during(async (inFlight) => {
-    for (const [sha256, bytes] of sizes) {
-      await inFlight.room()
-      if (bytes !== null) inFlight.run(() => blocks.assertSize(sha256, bytes, signal))
-    }
-  })
 }
 
 /** Writes the files below `directory`. Errors: DATA_CORRUPT if a block is missing or has changed. */
