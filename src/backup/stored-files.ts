@@ -53,12 +53,13 @@ export function blockSizes({bytes, blocks}: StoredFile): (readonly [sha256: stri
   return blocks.map((sha256, at) => [sha256, Math.min(blockBytes, bytes - at * blockBytes)])
 }
 
-/** Writes the files below `directory`. Errors: DATA_CORRUPT if a block is missing or has changed. */
+/** Writes the files below `directory`. Errors: DATA_CORRUPT if a block is missing or has changed; those of `assertRoom`. */
 export async function writeFiles(
   disk: Disk,
   directory: string,
   blocks: BlockStore,
   {files, signal}: {readonly files: readonly StoredFile[]; readonly signal: AbortSignal},
+  assertRoom: (bytes: number) => Promise<void>,
 ): Promise<void> {
   await InFlight.during(async (inFlight) => {
     for (const {path, blocks: stored} of files) {
@@ -69,6 +70,7 @@ export async function writeFiles(
         await inFlight.room()
         inFlight.run(async () => {
           const block = await blocks.read(sha256, signal)
+          await assertRoom(block.length)
           await withFile(disk, target, {}, (file) => file.write(block, at * blockBytes))
         })
       }

@@ -216,6 +216,40 @@ describe('a backup', () => {
     expect(await idsIn(server.partitions.get(two))).toEqual(named(0, 505))
   })
 
+  const restored = {partitionId: partitionId(2), space: testSpace(2), storage, source}
+  const tooFull = {errorName: 'PARTITION_RESOURCE_EXHAUSTED', detail: expect.stringContaining('is too full')}
+
+  it('is not restored into room that others have taken since the restore began', async () => {
+    const disk = newDisk()
+    const server = await start(disk)
+    await write(server, 0, 500)
+    const {state} = await backUp(disk, server)
+    const readFile = disk.readFile.bind(disk)
+    disk.readFile = (path) => {
+      if (path.includes('/blocks/') && !path.endsWith(state)) disk.limit(100_000)
+      return readFile(path)
+    }
+    await expect(server.partitions.restore({...restored, state}, never)).rejects.toMatchObject(tooFull)
+    expect(await disk.exists('/data/data/2')).toBe(false)
+  })
+
+  it('is not restored with a log for which there is no room', async () => {
+    const disk = newDisk()
+    const server = await start(disk)
+    const {state} = await backUp(disk, server)
+    const shipment = {partitionId: one, owner: testSpace(), fieldsVersion: 0, storage, prefix: 'log/', mark: 'mark'}
+    const {position: from} = await server.partition().checkpoints.shipLog(shipment, never)
+    await write(server, 0, 500)
+    const {position} = await server.partition().checkpoints.shipLog({...shipment, from}, never)
+    const replay = {prefix: 'log/', after: from.index, index: position.index, at: 2 ** 32}
+    disk.limit(200_000)
+    await expect(server.partitions.restore({...restored, state, replay}, never)).rejects.toMatchObject(tooFull)
+    expect(await disk.exists('/data/data/2')).toBe(false)
+    disk.limit()
+    await server.partitions.restore({...restored, state, replay}, never)
+    expect(await idsIn(server.partitions.get(restored.partitionId))).toEqual(named(0, 500))
+  })
+
   it('fails on a damaged file, and succeeds when the replica has written that again', async () => {
     const disk = newDisk()
     const server = await withTwoCheckpoints(disk)

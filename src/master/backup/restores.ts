@@ -11,10 +11,11 @@ import {restorePoint} from '../../backup/log/restore-point.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
 import type {BackupStorage, SpaceBackup} from '../../entity/backup.js'
+import type {NodeId} from '../../entity/ids.js'
 import {isBeingCreated, type Space} from '../../entity/space.js'
 import {refreshIntervalMsDefault, type SpacePlan} from '../../entity/space-request.js'
 import type {Env} from '../../env/env.js'
-import {CodedError, dataCorrupt, paramError, refused, tolerating} from '../../errors/coded-error.js'
+import {CodedError, dataCorrupt, paramError, refused, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, findDb, requireValidName, spaceOrNull} from '../dependencies.js'
 import {callServer} from '../servers/partition-servers.js'
 import type {MasterSession} from '../session.js'
@@ -136,7 +137,7 @@ export class Restores {
           // After this master has lost its lease, the space may be removed already, and the replica would stay as an orphan.
           await task.assertClaimed(own).catch((thrown: unknown) => failed.abort(thrown))
           own.signal.throwIfAborted()
-          return callServer(this.dependencies, node, 'restorePartition', request, own)
+          return callServer(this.dependencies, node, 'restorePartition', request, own).catch(lackOfRoom(node))
         }
         try {
           const what = `partition ${partition.id} on node ${node}`
@@ -151,6 +152,13 @@ export class Restores {
       },
     }
   }
+}
+
+/** For `catch`. A lack of room is final: each attempt would fill the disk again, beside replicas that serve. */
+const lackOfRoom = (node: NodeId) => (thrown: unknown) => {
+  const {errorName, detail} = toCodedError(thrown)
+  if (errorName !== 'PARTITION_RESOURCE_EXHAUSTED' && !detail.startsWith('ENOSPC')) throw thrown
+  throw new CodedError('PARTITION_RESOURCE_EXHAUSTED', `node ${node} has no room for the restore: ${detail}`)
 }
 
 /** Errors: PARAM_ERROR, which lists the versions that exist; DATA_CORRUPT. */

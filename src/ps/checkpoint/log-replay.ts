@@ -1,4 +1,5 @@
 /** Applies entries to the files of a backup or a quarantined copy, before they become the first checkpoint of a new replica. */
+import {dirname} from 'node:path'
 import {shippedEntries} from '../../backup/log/log-chunks.js'
 import type {LogReplay} from '../../backup/log/restore-point.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
@@ -7,7 +8,9 @@ import type {StoredPartition} from '../../entity/backup.js'
 import type {PartitionId} from '../../entity/ids.js'
 import type {Env} from '../../env/env.js'
 import type {LogEntry} from '../../raftstore/log.js'
+import {assertDiskRoom} from '../server/resources.js'
 import {PartitionStateMachine, type StateImage} from '../state/partition-state-machine.js'
+import {replayBytesMax} from './checkpoint-policy.js'
 
 export interface ReplayHost {
   readonly env: Env
@@ -24,9 +27,14 @@ export function replayShippedLog(
   // A checkpoint may be older than the start of the log, if the entries in between were no commands.
   const after = Math.max(state.applied_index, replay.after)
   async function* batches() {
+    let bytes = 0
     for await (const entries of shippedEntries(store, replay.prefix, {after, index: replay.index}, signal)) {
       const later = entries.findIndex(({second}) => second >= replay.at)
-      yield entries.slice(0, later < 0 ? undefined : later).map((entry) => ({term: 0, ...entry}))
+      const due = entries.slice(0, later < 0 ? undefined : later)
+      for (const {payload} of due) bytes += payload.length
+      // What the engine has in memory is written at the end.
+      await assertDiskRoom(host.env.disk, dirname(directory), Math.min(bytes, replayBytesMax))
+      yield due.map((entry) => ({term: 0, ...entry}))
       if (later >= 0) return
     }
   }

@@ -15,6 +15,7 @@ import type {FileSummary} from '../../env/files/file-summary.js'
 import {paramError} from '../../errors/coded-error.js'
 import type {GroupLog} from '../../raftstore/log.js'
 import type {PsRequest} from '../../rpc/ps-api.js'
+import {assertDiskRoom} from '../server/resources.js'
 import {type Checkpoint, type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 import {type ReplayHost, replayShippedLog} from './log-replay.js'
 
@@ -106,7 +107,10 @@ export async function stateFrom(
     documents,
     bytes,
     async writeEngine(directory) {
-      await writeFiles(env.disk, directory, blocks, {files, signal})
+      // The check before the first block is not enough: other restores and the log take room meanwhile.
+      await writeFiles(env.disk, directory, blocks, {files, signal}, (more) =>
+        assertDiskRoom(env.disk, directory, more),
+      )
       return files.map(({path, bytes, crc}) => ({path, bytes, crc}))
     },
     ...(replay && {advance: (directory) => replayShippedLog(host, directory, {store, state: stored, replay}, signal)}),
