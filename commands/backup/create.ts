@@ -8,12 +8,13 @@ import {listSpaces, spaceNamed} from '../../src/admin/topics/entities/space-row.
 import {BaseCommand} from '../../src/cli/command/base-command.js'
 import {storageFlags} from '../../src/cli/flags/storage-flags.js'
 import {byteSize} from '../../src/cli/flags/value-flags.js'
+import {notify} from '../../src/cli/output/output.js'
 import {taskProgress, tellNotBegun} from '../../src/cli/output/task-progress.js'
 import {shownRows} from '../../src/cli/output/view.js'
 import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
-import {sentence} from '../../src/entity/sentence.js'
+import {sentence, type Text} from '../../src/entity/sentence.js'
 import {notFound} from '../../src/errors/coded-error.js'
 
 export default class BackupCreate extends BaseCommand<typeof BackupCreate> {
@@ -45,11 +46,12 @@ A directory must be shared by all masters and partition servers, at the same pat
     const plan = {...requestPlan(spaces.map((space) => backupRequest(space, storage, how))), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
       const rows: BackupTaskRow[] = []
+      const tell = (news: Text) => notify(this.words.translate(news))
       try {
         for (const space of spaces) {
           // All spaces of a db get the version of the first, so that they can be restored together.
           const request = backupRequest(space, storage, {...how, version: rows[0]?.version})
-          rows.push(await carryOutTask(this.session, writer, {space, request, storage}, taskProgress))
+          rows.push(await carryOutTask(this.session, writer, {space, request, storage}, taskProgress, tell))
         }
       } finally {
         tellNotBegun(spaces.slice(rows.length), this.words)

@@ -15,7 +15,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {integer, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
 import {isoTime} from '../../src/entity/date.js'
-import {sentence} from '../../src/entity/sentence.js'
+import {sentence, type Text} from '../../src/entity/sentence.js'
 import {isBeingCreated} from '../../src/entity/space.js'
 import {type CodedError, misuse} from '../../src/errors/coded-error.js'
 
@@ -78,11 +78,12 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     if (tasks.length === 0 && refusals.length > 0) throw refusals[0]
     const plan = {...requestPlan([...first, ...tasks.map(({request}) => request)]), needsApproval: false}
     return this.carryOut(plan, async (writer) => {
-      if (at !== undefined) notify(this.words.translate(sentence`restoring to ${isoTime(at)}`))
+      const tell = (news: Text) => notify(this.words.translate(news))
+      if (at !== undefined) tell(sentence`restoring to ${isoTime(at)}`)
       await sendRequests(this.session, writer, first)
       const rows: BackupTaskRow[] = []
       try {
-        for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress))
+        for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress, tell))
       } finally {
         tellNotBegun(
           tasks.slice(rows.length).map(({space}) => space),

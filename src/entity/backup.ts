@@ -78,6 +78,9 @@ export interface SpaceBackup extends BackupSubject {
   readonly partitions: readonly PartitionSummary[]
 }
 
+/** How masters refuse work on a space while a backup or the deletion of one runs. Their answers have no code for it. */
+export const busyWithBackup = /\ba (scheduled )?backup of .* is (running|being deleted)/
+
 export const backupTaskKinds = ['backup', 'restore'] as const
 export type BackupTaskKind = (typeof backupTaskKinds)[number]
 

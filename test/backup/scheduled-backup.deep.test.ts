@@ -18,7 +18,7 @@ import {TestCluster} from '../harness/cluster.js'
 import {etcdClient} from '../harness/etcd-client.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
-import {beginRestore, completed, digests, documentOf, restoreEnd} from './backup-harness.js'
+import {beginBackup, beginRestore, completed, digests, documentOf, restoreEnd} from './backup-harness.js'
 import {S3Mock} from './s3-mock.js'
 
 const golden = join(import.meta.dirname, '..', 'golden', 'shipped-log-1')
@@ -270,26 +270,39 @@ test('expired backups go, and so does their log unless a restore runs; other bac
 
 test('an interrupted command says that its backup goes on', async () => {
   const words = ['backup', 'create', 'db/golden', '--to', join(home, 'slow'), '--rate', '1', '--conf', cluster.conf]
-  const {stderr} = await runCli(words, {onStart: (child) => child.stderr?.once('data', () => child.kill('SIGINT'))})
-  expect(stderr).toContain('this command has stopped, but the backup of db/golden goes on in the cluster')
-  expect((await cli('backup', 'create', 'db/golden', '--to', join(home, 'slow'))).body.error?.message).toContain(
-    'is running',
+  const interrupted = async () =>
+    (await runCli(words, {onStart: (child) => child.stderr?.once('data', () => child.kill('SIGINT'))})).stderr
+  expect(await interrupted()).toContain('this command has stopped, but the backup of db/golden goes on in the cluster')
+  expect(await interrupted()).toMatch(
+    /stopped waiting: a backup of db db space golden is running.*\n.*nothing was begun/,
   )
   // It would keep other partitions of its servers from being backed up.
   expect((await cli('tasks', 'cancel', 'backup:db/golden')).code).toBe(0)
 })
 
-test('a backup that meets a scheduled one says so, and what to do', async () => {
+test('a backup that meets a scheduled one waits for it, and a schedule that meets a backup has not failed', async () => {
   const place = join(home, 'met')
   await mkdir(place)
   expect((await cli('backup', 'schedule', 'db/plain', '--to', place, '--no-log', '--rate=1')).code).toBe(0)
   const isRunning = async () =>
     (await cli('tasks', 'list')).body.data?.some(({id}) => id === 'backup:db/plain') ?? false
   await until('the scheduled backup runs', isRunning)
-  const {error} = (await cli('backup', 'create', 'db/plain', '--to', place)).body
-  expect(error?.message).toMatch(/a scheduled backup of .* is running.* vearchctl tasks cancel backup:db\/plain/)
+  const cancel = () => cli('tasks', 'cancel', 'backup:db/plain')
+  const endSchedule = () => cli('backup', 'schedule', 'db/plain', '--remove').then(cancel)
+  const {code, stderr} = await runCli(['backup', 'create', 'db/plain', '--to', place, '--conf', cluster.conf], {
+    onStart: (child) => child.stderr?.once('data', endSchedule),
+  })
+  expect([code, stderr]).toEqual([0, expect.stringMatching(/waiting, because a scheduled backup of .* is running/)])
+
+  await beginBackup(cluster, 'plain', {kind: 'directory', path: place}, {bytes_per_second: 1, backup_type: 'full'})
+  await cli('backup', 'schedule', 'db/plain', '--to', join(home, 'after'), '--no-log')
+  const scheduled = async () => (await cli('backup', 'schedule', 'db/plain')).body.data?.[0]
+  const metAt = now()
+  await until('the schedule has met the backup', async () => now() > metAt + 3)
+  expect(await scheduled()).toMatchObject({newest: null, error: null})
+  await cancel()
+  await until('the schedule has made its backup', async () => (await scheduled())?.newest != null)
   await cli('backup', 'schedule', 'db/plain', '--remove')
-  expect((await cli('tasks', 'cancel', 'backup:db/plain')).code).toBe(0)
 })
 
 test('the routes of backups take the id of a db', async () => {

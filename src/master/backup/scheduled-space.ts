@@ -8,7 +8,7 @@ import {shippedUntil} from '../../backup/log/log-index.js'
 import type {ObjectStore} from '../../backup/object-calls.js'
 import {openObjectStore} from '../../backup/object-store.js'
 import {isAllowed} from '../../backup/storage-address.js'
-import type {SpaceBackup} from '../../entity/backup.js'
+import {busyWithBackup, type SpaceBackup} from '../../entity/backup.js'
 import type {BackupSchedule, ScheduledBackups} from '../../entity/backup-schedule.js'
 import {isSameSpace, type Space} from '../../entity/space.js'
 import type {Env} from '../../env/env.js'
@@ -101,6 +101,8 @@ export class ScheduledSpace {
         if (this.state.damage === undefined) await this.#expire(call).catch(tolerating('GUARD_FAILED', null))
         this.state = {...this.state, error: undefined}
       } catch (thrown) {
+        // A client's backup or deletion is no failure. If it takes too long, the newest backup counts as old.
+        if (busyWithBackup.test(String(thrown))) continue
         this.state = {...this.state, error: this.#noted(thrown, this.state.error)}
       }
       const isDone = (this.state.error ?? this.state.damage) === undefined

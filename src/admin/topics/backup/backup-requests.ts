@@ -3,10 +3,11 @@
  * command sends its request again, and what was stored already is not stored twice.
  */
 import {secondText} from '../../../backup/log/log-index.js'
+import {busyWithBackup} from '../../../entity/backup.js'
 import {isObject, withoutUndefined} from '../../../entity/json.js'
-import {sentence} from '../../../entity/sentence.js'
+import {sentence, type Text} from '../../../entity/sentence.js'
 import {withTimeout} from '../../../env/tasks/with-timeout.js'
-import {CodedError, isError, toCodedError, tolerating} from '../../../errors/coded-error.js'
+import {CodedError, toCodedError, tolerating} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
 import {type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
@@ -21,6 +22,8 @@ const retriesMax = 5
 const pollTimeoutMs = 15_000
 const pollMs = 500
 const undoneWithinMs = 60_000
+/** Each refused request is a line in the audit log of the master. */
+const busyPauseMsMax = 15_000
 
 interface BackupChoices {
   readonly isFull: boolean
@@ -54,10 +57,7 @@ interface RestoreChoices {
 export function restoreRequest(target: SpaceName, storage: NamedStorage, from: RestoreChoices): MasterRequest {
   const {cluster, source, version, replicas, at} = from
   const when = at === undefined ? '' : ` as it was at ${secondText(at)}`
-  const {destination, needs} = usingStorage(
-    storage,
-    replicas !== undefined || source.db !== target.db || source.space !== target.space,
-  )
+  const isRenamed = source.db !== target.db || source.space !== target.space
   return {
     action: 'backup restore',
     step: `restore ${source.db}/${source.space}${when} as the new space ${target.db}/${target.space}`,
@@ -67,8 +67,8 @@ export function restoreRequest(target: SpaceName, storage: NamedStorage, from: R
       ...{command: 'restore', source_db_name: source.db, source_space_name: source.space, ...storage.body},
       ...withoutUndefined({source_cluster_name: cluster, version_id: version, replica_num: replicas, at}),
     },
-    destination,
-    needs: at === undefined ? needs : ['scheduleBackups'],
+    ...usingStorage(storage, replicas !== undefined || isRenamed),
+    ...(at === undefined ? {} : {needs: ['scheduleBackups']}),
   }
 }
 
@@ -110,14 +110,18 @@ export async function carryOutTask(
   writer: GuardedWriter,
   {request, space: {db, space}, storage}: RequestedTask,
   onProgress: OnTaskProgress,
+  tell: (news: Text) => void,
 ): Promise<BackupTaskRow> {
   const masters = await session.masters()
   const task = request.action === 'backup create' ? 'backup' : 'restore'
   let body = request.body as Readonly<Record<string, unknown>>
   for (let retries = 0; ; retries++) {
     const {action, method, path} = request
+    const send = () => masters.call(method, path, body)
     const {value} = await writer.request({action, request: requestLine(request)}, () =>
-      retries === 0 ? masters.call(method, path, body) : whenUndone(session, () => masters.call(method, path, body)),
+      send().catch((refusal: unknown) =>
+        session.withoutDefaultTimeout(() => whenFree(session, send, {refusal, isRepeated: retries > 0}, tell)),
+      ),
     )
     const {version_id = '', log_until} = isObject(value.data) ? value.data : {}
     const version = String(version_id)
@@ -147,14 +151,20 @@ export async function carryOutTask(
       return session.withoutDefaultTimeout(() => confirmedTask(session, {row, store: storage.store, name}, onProgress))
     }
     if (!isInterrupted || retries === retriesMax) {
-      const options = task === 'restore' ? restoreRemedy(error) : {}
+      const hint = sentence`to remove what it has stored: vearchctl backup delete ${`${db}/${space} ${version}`} --from …`
+      const options = task === 'restore' ? restoreRemedy(error) : {hint}
       throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, options)
     }
     body = {...body, version_id: version}
+    if (task === 'restore') tell(beginsAgain)
   }
 }
 
+const beginsAgain = sentence`the master has stopped, so the restore begins again; the first attempt may leave copies in quarantine, which vearchctl partitions quarantine clear shows and deletes`
+
 function restoreRemedy(error: string) {
+  if (error.startsWith('partition_resource_exhausted'))
+    return {hint: sentence`make room on that server or add servers, or restore fewer replicas: --replicas 1`}
   if (error.startsWith('master_ps_not_enough_select'))
     return {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`}
   if (error.includes('data_corrupt') && error.includes('/_log/'))
@@ -163,16 +173,33 @@ function restoreRemedy(error: string) {
   return error.includes('data_corrupt') ? {hint} : {}
 }
 
-/** Retries while another master removes the incomplete space of an interrupted restore. */
-async function whenUndone<T>(session: Session, call: () => Promise<T>): Promise<T> {
-  const {clock} = session.env
-  const startedAt = clock.nowMs()
-  for (;;) {
+/**
+ * Repeats a refused request while a backup or the deletion of one has the space, and while another master removes the
+ * incomplete space of an interrupted restore. Throws any other refusal.
+ */
+async function whenFree<T>(
+  {env: {clock}, signal}: Session,
+  send: () => Promise<T>,
+  {refusal, isRepeated}: {refusal: unknown; readonly isRepeated: boolean},
+  tell: (news: Text) => void,
+): Promise<T> {
+  for (let [waitedMs, told] = [0, '']; ; ) {
+    const {detail, errorName} = toCodedError(refusal)
+    const isUndoing = isRepeated && errorName === 'SPACE_EXIST' && waitedMs < undoneWithinMs
+    if (!isUndoing && !busyWithBackup.test(detail)) throw refusal
+    const reason = detail.replace(/^\w+:|;.*/gs, '').replace(/:\[(.*?)\]/g, ' $1')
+    if (reason !== told) tell(sentence`waiting, because ${reason}`)
+    told = reason
+    const pauseMs = Math.min(pollMs + waitedMs / 4, busyPauseMsMax)
+    waitedMs += pauseMs
+    await clock.sleep(pauseMs, signal).catch(() => {
+      const hint = sentence`nothing was begun for this space; vearchctl tasks list shows what runs, and tasks cancel ends it`
+      throw new CodedError(toCodedError(signal.reason).errorName, sentence`stopped waiting: ${reason}`, {hint})
+    })
     try {
-      return await call()
+      return await send()
     } catch (thrown) {
-      if (!isError(thrown, 'SPACE_EXIST') || clock.nowMs() - startedAt > undoneWithinMs) throw thrown
-      await clock.sleep(pollMs, session.signal)
+      refusal = thrown
     }
   }
 }
