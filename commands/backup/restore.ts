@@ -17,7 +17,7 @@ import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
 import {isoTime} from '../../src/entity/date.js'
 import {sentence, type Text} from '../../src/entity/sentence.js'
 import {isBeingCreated} from '../../src/entity/space.js'
-import {type CodedError, misuse} from '../../src/errors/coded-error.js'
+import {type CodedError, misuse, tolerating} from '../../src/errors/coded-error.js'
 
 export default class BackupRestore extends BaseCommand<typeof BackupRestore> {
   static override summary = 'Restore a space, or all spaces of a db, from a backup of its documents.'
@@ -80,7 +80,8 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     return this.carryOut(plan, async (writer) => {
       const tell = (news: Text) => notify(this.words.translate(news))
       if (at !== undefined) tell(sentence`restoring to ${isoTime(at)}`)
-      await sendRequests(this.session, writer, first)
+      // Another restore may have created the db meanwhile.
+      await sendRequests(this.session, writer, first).catch(tolerating('DB_EXIST', null))
       const rows: BackupTaskRow[] = []
       try {
         for (const task of tasks) rows.push(await carryOutTask(this.session, writer, task, taskProgress, tell))

@@ -50,6 +50,13 @@ test('the progress has the bytes of the partitions', async () => {
   expect(created.body.data).toMatchObject([{status: 'completed', bytes: expect.any(Number)}])
 })
 
+test('restores at the same time share the db that one of them creates', async () => {
+  const restore = (name: string) =>
+    runJson(['backup', 'restore', 'db/items', '--from', shared, '--as', `new/${name}`, '--conf', cluster.conf])
+  const results = await Promise.all(['a', 'b', 'c', 'd'].map(restore))
+  expect(results.flatMap(({body}) => body.error ?? [])).toEqual([])
+})
+
 describe.skipIf(!existsSync(ownDirectory))('a directory that the servers do not share', () => {
   test('is refused for a backup and for a restore, with the reason', async () => {
     const [server] = cluster.servers
