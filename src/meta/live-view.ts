@@ -6,7 +6,6 @@
  * record is left. The router uses the view for every request, the master to choose and to wait, and the admin tool for
  * its prompt and completion.
  */
-import {setMaxListeners} from 'node:events'
 import type {Alias} from '../entity/alias.js'
 import type {Db} from '../entity/db.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../entity/ids.js'
@@ -18,6 +17,7 @@ import type {FailServer, Server} from '../entity/server.js'
 import type {Space} from '../entity/space.js'
 import type {User} from '../entity/user.js'
 import type {Log} from '../env/log.js'
+import {orAborted} from '../env/tasks/or-aborted.js'
 import {CodedError} from '../errors/coded-error.js'
 import {noIds, noteRecord} from './highest-ids.js'
 import type {Keys, ParsedKey} from './keys.js'
@@ -65,8 +65,6 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
 
   /** Resolves when the first snapshot is loaded. */
   async start(signal?: AbortSignal): Promise<void> {
-    // Any number of requests may wait for a revision.
-    setMaxListeners(0, this.#stopping.signal)
     this.#running ??= this.#follow()
     await this.whenAtLeast(1, signal)
   }
@@ -100,24 +98,14 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
   /** Rejects with CANCELED if the signal is aborted or the view stops first. */
   async whenAtLeast(revision: number, signal?: AbortSignal): Promise<void> {
     if (this.#revision >= revision) return
-    const ends = [this.#stopping.signal, ...(signal === undefined ? [] : [signal])]
-    await new Promise<void>((resolve, reject) => {
-      const leave = () => {
-        stopListening()
-        for (const end of ends) end.removeEventListener('abort', abandon)
-      }
-      const abandon = () => {
-        leave()
-        reject(new CodedError('CANCELED', `the metadata of revision ${revision} did not arrive in time`))
-      }
-      const stopListening = this.onChange(() => {
-        if (this.#revision < revision) return
-        leave()
-        resolve()
-      })
-      for (const end of ends) end.addEventListener('abort', abandon, {once: true})
-      if (ends.some((end) => end.aborted)) abandon()
+    let stopListening = () => {}
+    const reached = new Promise<void>((resolve) => {
+      stopListening = this.onChange(() => this.#revision >= revision && resolve())
     })
+    await orAborted(orAborted(reached, signal), this.#stopping.signal).catch(() => {})
+    stopListening()
+    if (this.#revision < revision)
+      throw new CodedError('CANCELED', `the metadata of revision ${revision} did not arrive in time`)
   }
 
   async #follow(): Promise<void> {

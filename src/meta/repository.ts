@@ -4,10 +4,11 @@
  * A read returns each value with its revision, so that a later write can compare it. A record that cannot be decoded
  * does not stop a scan: it is listed in `broken`.
  */
+import {isUtf8} from 'node:buffer'
 import type {Alias} from '../entity/alias.js'
 import type {Db} from '../entity/db.js'
 import {type DbId, dbId, type NodeId, type PartitionId, type SpaceId} from '../entity/ids.js'
-import {isObject, parseJson, stringifyJson} from '../entity/json.js'
+import {isObject, jsonOrNull, parseJson, stringifyJson} from '../entity/json.js'
 import type {Partition} from '../entity/partition.js'
 import type {ReplicaChange} from '../entity/replica-change.js'
 import type {Role} from '../entity/role.js'
@@ -52,12 +53,8 @@ export function textOrBase64(bytes: Uint8Array): string {
 
 /** A value that is no JSON object has no fields. */
 export function fieldsIn(value: Uint8Array): Readonly<Record<string, unknown>> {
-  try {
-    const record = decodeRecord(value)
-    return isObject(record) ? record : {}
-  } catch {
-    return {}
-  }
+  const record = isUtf8(value) ? jsonOrNull(value) : null
+  return isObject(record) ? record : {}
 }
 
 export function encodeRecord(value: unknown): string {

@@ -26,12 +26,12 @@ import {MetadataReader} from '../session/records/metadata-reader.js'
 import {
   type Answer,
   answered,
-  failed,
   isNotResponding,
   isThere,
   type NoAnswer,
   otherSignkey,
   type Source,
+  settled,
   unanswered,
   withTlsMismatch,
 } from './answer.js'
@@ -151,12 +151,9 @@ export async function collect(sources: SnapshotSources, {signal, nodeTimeoutMs}:
 
 /** Returns the answer, or the reason why there is none. Only an interrupt is thrown. */
 async function answer<T>(asking: Asking, source: Source, ask: (signal: AbortSignal) => Promise<T>): Promise<Answer<T>> {
-  try {
-    return answered(await within(ask, asking, asking), source)
-  } catch (thrown) {
-    asking.signal.throwIfAborted()
-    return failed(thrown, source)
-  }
+  const given = await settled(within(ask, asking, asking), source)
+  if (!given.answered) asking.signal.throwIfAborted()
+  return given
 }
 
 function timedGet(asking: Asking, master: MasterSource) {

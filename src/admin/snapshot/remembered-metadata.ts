@@ -10,6 +10,7 @@
 import {Buffer} from 'node:buffer'
 import {createHash} from 'node:crypto'
 import {join} from 'node:path'
+import {text as wholeText} from 'node:stream/consumers'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Disk} from '../../env/disk.js'
 import {swapPrivately} from '../../env/files/private-file.js'
@@ -63,10 +64,9 @@ export class RememberingReading implements MetadataSource {
     if (this.#bytes > quickBytesMax && nowMs - (await takenAtMs(env.disk, path)) < freshMs) return
     const {backupLines} = await import('../../meta/offline/meta-backup.js')
     const content = {revision: this.revision, kvs: this.#kvs}
-    const lines: string[] = []
     const reading = new ContentReading(this.keys, this.place, content)
-    for await (const line of backupLines(reading, new Date(nowMs).toISOString())) lines.push(line)
-    await swapPrivately(path, lines.join('')).catch(() => {})
+    const text = await wholeText(backupLines(reading, new Date(nowMs).toISOString()))
+    await swapPrivately(path, text).catch(() => {})
   }
 }
 

@@ -5,6 +5,7 @@ import type {ExplainedSearch} from '../../admin/topics/documents/read-documents.
 import type {TextImportRow} from '../../admin/topics/documents/text/text-files.js'
 import type {MigrationRow} from '../../admin/topics/migration/space-migration.js'
 import {isObject} from '../../entity/json.js'
+import {ownValue} from '../flags/expression.js'
 import type {OutputFormat} from '../flags/global-flags.js'
 import {type Column, fieldColumns, tonedColumn, type View, viewOf} from '../output/view.js'
 
@@ -17,13 +18,9 @@ export function documentView(documents: readonly unknown[], format: OutputFormat
   const names = new Set(documents.flatMap((document) => (isObject(document) ? Object.keys(document) : [])))
   const columns = [...names].map((name): [string, Column<unknown>] => [
     name,
-    {get: (row) => (isWhole ? valueIn(row, name) : brief(valueIn(row, name))), narrow: 'cut'},
+    {get: (row) => (isWhole ? ownValue(row, name) : brief(ownValue(row, name))) ?? null, narrow: 'cut'},
   ])
-  return {name: (row) => String(valueIn(row, '_id')), columns: Object.fromEntries(columns)}
-}
-
-function valueIn(row: unknown, name: string): unknown {
-  return isObject(row) && Object.hasOwn(row, name) ? row[name] : null
+  return {name: (row) => String(ownValue(row, '_id') ?? null), columns: Object.fromEntries(columns)}
 }
 
 function brief(value: unknown): unknown {
