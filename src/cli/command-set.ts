@@ -8,7 +8,7 @@ import {systemDisk} from '../env/disk.js'
 import type {KnownCommands} from './command-line.js'
 import type {Completable} from './completion/completer.js'
 import type {Documented} from './help/help.js'
-import {type Manifest, wholeCommand} from './manifest.js'
+import type {Manifest} from './manifest.js'
 
 interface Names {
   /** Files below `dist/commands`, by command id. */
@@ -79,7 +79,8 @@ export class CommandSet implements KnownCommands {
   /** Reads what completion needs, without loading any command. */
   async completable(): Promise<Omit<Completable, 'values'>> {
     const {manifest, topics} = await this.documented()
-    return {commands: Object.values(manifest.commands).map((command) => wholeCommand(command, manifest)), topics}
+    const own = Object.values(manifest.commands)
+    return {commands: own.map((command) => ({...command, flags: {...manifest.flags, ...command.flags}})), topics}
   }
 }
 

@@ -56,8 +56,3 @@ export function argumentNames({args, strict}: ManifestCommand): string[] {
     return required === true ? word : `[${word}]`
   })
 }
-
-/** The command with all of its flags. */
-export function wholeCommand(command: ManifestCommand, {flags}: Manifest): ManifestCommand {
-  return {...command, flags: {...flags, ...command.flags}}
-}

@@ -26,10 +26,9 @@ export function portClashes(
   isStrict: boolean,
 ): ConfigFinding[] {
   const isShared = isStrict || masters.every(({address}) => isLoopback(address))
-  const earlierByPort = new Map<number, Listener[]>()
-  return listeners(values).flatMap((listener) => {
-    const earlier = earlierByPort.get(listener.port) ?? []
-    earlierByPort.set(listener.port, [...earlier, listener])
+  const all = listeners(values)
+  return all.flatMap((listener, at) => {
+    const earlier = all.slice(0, at).filter(({port}) => port === listener.port)
     return earlier.flatMap((other) => {
       const severity = clash(other, listener, {masters, isShared})
       return severity === null ? [] : [describe(other, listener, severity)]

@@ -144,7 +144,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
       stack.group('ps ready', servers)
     }
     if (roles.includes('router'))
-      addresses.push(...(await startRouter(parts, {console: options.console?.(parts) ?? null, shared: options.shared})))
+      addresses.push(...(await startRouter(parts, options.console?.(parts) ?? null, options.shared)))
     if (process !== undefined) {
       tuneV8ForServing()
       readKernels()

@@ -104,7 +104,9 @@ export class EtcdSupervisor {
     const isNew = !(await env.disk.exists(member))
     await checkPort(spec, 'etcd_client_port', spec.clientPort)
     await checkPort(spec, 'etcd_peer_port', spec.peerPort)
-    await this.#makeParent()
+    await env.disk.makeDirectory(dirname(spec.dataDir)).catch((cause: Error) => {
+      throw new CodedError('DATA_DIR_UNWRITABLE', `${spec.dataDir}: ${cause.message}`, {cause})
+    })
     const clusterState = wasHealthy ? 'existing' : spec.clusterState
     this.#command = [...(await diesWithParent()), binary, ...etcdArguments({...spec, clusterState}, version)]
     const startedAtMs = env.clock.nowMs()
@@ -142,13 +144,6 @@ export class EtcdSupervisor {
     }
     await this.#watching
     if (child !== null) await this.env.disk.remove(this.spec.pidFile)
-  }
-
-  async #makeParent(): Promise<void> {
-    const {env, spec} = this
-    await env.disk.makeDirectory(dirname(spec.dataDir)).catch((cause: Error) => {
-      throw new CodedError('DATA_DIR_UNWRITABLE', `${spec.dataDir}: ${cause.message}`, {cause})
-    })
   }
 
   /**
@@ -250,8 +245,10 @@ export class EtcdSupervisor {
   }
 
   async #isReady(waitedMs: number): Promise<boolean> {
-    const health = await this.#health()
-    if (health === 'silent' || (health === 'unhealthy' && waitedMs < unhealthyMs)) return false
+    const {signal} = this.#stopping
+    const page = await etcdPage(this.endpoint, '/health', this.env.clock, {signal, tls: this.#tls})
+    // 3.4 answers {"health":"true"}, later versions may add a reason.
+    if (page === null || (!/"health":\s*"true"/.test(page) && waitedMs < unhealthyMs)) return false
     return this.#canWrite()
   }
 
@@ -290,15 +287,6 @@ export class EtcdSupervisor {
     } finally {
       await store.close()
     }
-  }
-
-  async #health(): Promise<'healthy' | 'unhealthy' | 'silent'> {
-    const page = await etcdPage(this.endpoint, '/health', this.env.clock, {
-      signal: this.#stopping.signal,
-      tls: this.#tls,
-    })
-    // 3.4 answers {"health":"true"}, later versions may add a reason.
-    return page === null ? 'silent' : /"health":\s*"true"/.test(page) ? 'healthy' : 'unhealthy'
   }
 
   /** The last line that etcd logged as an error or, if there is none, its last line. */

@@ -168,12 +168,7 @@ export interface SharedPort {
   onConnection(accept: (connection: AcceptedConnection) => void): void
 }
 
-export interface RouterStart {
-  readonly console: Console | null
-  readonly shared: SharedPort | undefined
-}
-
-export async function startRouter(parts: NodeParts, {console, shared}: RouterStart): Promise<readonly string[]> {
+export async function startRouter(parts: NodeParts, console: Console | null, shared?: SharedPort): Promise<string[]> {
   const {config, env, environment, store, keys, direct, stack, monitoring, tracing, request, httpTls} = parts
   const hostZone = environment.VEARCH_HOST_ZONE ?? ''
   const send = httpSend(request)

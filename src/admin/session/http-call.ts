@@ -3,7 +3,7 @@
  * only a few requests.
  */
 
-import type {ClientRequest, IncomingMessage} from 'node:http'
+import type {ClientRequest} from 'node:http'
 import {systemClock} from '../../env/clock.js'
 import {readToEnd} from '../../env/read-to-end.js'
 
@@ -37,6 +37,7 @@ export interface HttpReply {
 
 /** No valid reply of a master is larger. */
 const bodyBytesMax = 256 * 1024 * 1024
+const tooLarge = () => new Error(`the reply is larger than ${bodyBytesMax} bytes`)
 
 /** Rejects if no complete reply arrives; the error's `code` names the reason. */
 export async function httpCall(
@@ -50,7 +51,8 @@ export async function httpCall(
   return new Promise((resolve, reject) => {
     const call = request(url, {...how, headers: {...headers, ...length}, timeout: silenceMs, ...secure}, (reply) => {
       const clockMs = Date.parse(reply.headers.date ?? '') || null
-      readAll(reply).then((text) => resolve({status: reply.statusCode ?? 0, body: text, clockMs}), reject)
+      const answer = (bytes: Buffer) => resolve({status: reply.statusCode ?? 0, body: bytes.toString(), clockMs})
+      readToEnd(reply, bodyBytesMax, tooLarge).then(answer, reject)
     })
     call.on('error', reject)
     if (silenceMs !== undefined) call.on('timeout', () => call.destroy())
@@ -68,11 +70,6 @@ function endIfSilent(call: ClientRequest, url: string, probe: Omit<HttpCall, 'bo
     else if (!call.destroyed) endIfSilent(call, url, probe)
   })
   call.once('close', () => timer.cancel())
-}
-
-async function readAll(reply: IncomingMessage): Promise<string> {
-  const tooLarge = () => new Error(`the reply is larger than ${bodyBytesMax} bytes`)
-  return (await readToEnd(reply, bodyBytesMax, tooLarge)).toString('utf8')
 }
 
 export function tlsOptions({ca, certificate, key, isInsecure, checksHost}: HttpTls) {

@@ -23,23 +23,17 @@ export function idsInUse({metadata, partitions}: Pick<ClusterSnapshot, 'metadata
     for (const node of observed.replicas.keys())
       if (members.length === 0 || members.includes(node) || held.has(node)) holders.add(node)
   }
-  const inUse: Readonly<Record<SequenceName, readonly Iterable<number>[]>> = {
-    node: [servers.keys(), failServers.keys(), startedServers.keys(), holders],
-    space: [spaces.keys()],
-    db: [dbs.keys(), dbNames.keys()],
-    partition: [partitions.keys()],
+  const inUse: Readonly<Record<SequenceName, readonly number[]>> = {
+    node: [...servers.keys(), ...failServers.keys(), ...startedServers.keys(), ...holders],
+    space: [...spaces.keys()],
+    db: [...dbs.keys(), ...dbNames.keys()],
+    partition: [...partitions.keys()],
   }
   return sequences.map((sequence) => {
     const record = metadata.sequences.get(sequence) ?? null
     const last = record === null ? 0 : Number(record.value)
     const isNumber = record === null || (/^\d+$/.test(record.value) && Number.isSafeInteger(last))
-    const highest = highestOf(inUse[sequence])
+    const highest = inUse[sequence].reduce((most, id) => Math.max(most, id), 0)
     return {sequence, key: keys.sequence(sequence), record, last: isNumber ? last : null, highest}
   })
-}
-
-function highestOf(sources: readonly Iterable<number>[]): number {
-  let highest = 0
-  for (const ids of sources) for (const id of ids) highest = Math.max(highest, id)
-  return highest
 }

@@ -1,21 +1,18 @@
 import {evidenceText} from '../../admin/diagnosis/doctor/sarif.js'
 import type {Cause} from '../../admin/diagnosis/finding.js'
 import {type Catalogue, messageText} from '../../admin/messages/message.js'
-import {fieldColumns, type Result, shownRows, type View, viewOf} from '../output/view.js'
+import {fieldColumns, type Result, shownRows, viewOf} from '../output/view.js'
 
-function causeView(catalogue: Catalogue): View<Cause> {
-  return viewOf(({message}) => message.id, {
+/** Shows the causes as an indented tree; JSON output has the full structure. The exit code tells if there is no such object. */
+export function causeResult(cause: Cause, catalogue: Catalogue, source: string | null): Result<Cause> {
+  const view = viewOf<Cause>(({message}) => message.id, {
     cause: {get: ({message}) => messageText(message, catalogue)},
     evidence: {get: ({evidence}) => evidence.map(evidenceText)},
     ...fieldColumns('next'),
   })
-}
-
-/** Shows the causes as an indented tree; JSON output has the full structure. The exit code tells if there is no such object. */
-export function causeResult(cause: Cause, catalogue: Catalogue, source: string | null): Result<Cause> {
   const text = `${linesOf(cause, catalogue, '').join('\n')}\n`
   const exit = cause.message.id.endsWith('.nowhere') ? 'notFound' : 'ok'
-  return {...shownRows([cause], causeView(catalogue), source), text, exit}
+  return {...shownRows([cause], view, source), text, exit}
 }
 
 function linesOf({message, evidence, because, next}: Cause, catalogue: Catalogue, indent: string): string[] {

@@ -82,7 +82,7 @@ export class MvccStore {
     this.#queue = new CommitQueue(this.#image, (changes) => this.#feed.append(changes), onFailure)
     // These calls fail if the lease or the revisions are already gone. The queue reports a failure of the disk.
     const ignore = () => {}
-    this.#leases = new Leases(env.clock, (id) => void this.#revoke(id, {onlyIfOver: true}).catch(ignore))
+    this.#leases = new Leases(env.clock, (id) => void this.revokeLease(id, {onlyIfOver: true}).catch(ignore))
     this.#compactor = new Compactor(
       env.clock,
       options,
@@ -158,7 +158,7 @@ export class MvccStore {
     const reply = await this.#queue.submit((draft) => {
       if (revision > draft.revision) throw new EtcdFault('futureRevision')
       if (revision <= draft.compactRevision) throw new EtcdFault('compacted')
-      draft.setCompactRevision(revision)
+      draft.setFact('compactRevision', String(revision))
       return {revision: draft.revision}
     })
     this.#clean(revision)
@@ -199,8 +199,13 @@ export class MvccStore {
   }
 
   /** Ends the lease and deletes its keys. */
-  async revokeLease(id: bigint): Promise<void> {
-    await this.#revoke(id, {onlyIfOver: false})
+  async revokeLease(id: bigint, {onlyIfOver = false} = {}): Promise<void> {
+    await this.#queue.submit((draft) => {
+      if (draft.leaseTtl(id) === null) throw new EtcdFault('leaseNotFound')
+      if (onlyIfOver && !this.#leases.isOver(id)) return
+      draft.revokeLease(id)
+      this.#leases.forget(id)
+    })
   }
 
   /** Returns the seconds that the lease has now; 0 if it does not exist. */
@@ -231,16 +236,6 @@ export class MvccStore {
   /** Must precede reads of the leases in memory. In a store that has stopped, every lease would seem to be gone. */
   #checkRunning(): void {
     if (this.#feed.isClosed) throw new EtcdFault('stopped')
-  }
-
-  async #revoke(id: bigint, {onlyIfOver}: {readonly onlyIfOver: boolean}): Promise<void> {
-    await this.#queue.submit((draft) => {
-      if (draft.leaseTtl(id) === null) throw new EtcdFault('leaseNotFound')
-      if (!onlyIfOver || this.#leases.isOver(id)) {
-        draft.revokeLease(id)
-        this.#leases.forget(id)
-      }
-    })
   }
 
   #freeLeaseId(draft: Draft): bigint {

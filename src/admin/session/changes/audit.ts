@@ -36,8 +36,9 @@ export async function showAudit(journal: Journal, keys: Keys, txn: string): Prom
     throw notFound(sentence`change ${txn} does not exist in ${journal.path}`, 'vearchctl audit list')
   }
   const {changes, request = null} = change.begun
+  const shortKey = (key: string) => (key.startsWith(keys.all) ? key.slice(keys.all.length) : key)
   const rows = changes.flatMap(({key, before, after}) =>
-    recordChanges(valueIn(before), valueIn(after)).map((field) => ({key: shortKey(keys, key), ...field})),
+    recordChanges(valueIn(before), valueIn(after)).map((field) => ({key: shortKey(key), ...field})),
   )
   const requested = request === null ? [] : [{key: request, field: '(request)', before: null, after: null}]
   return {rows: [...requested, ...rows], source: journal.path, warnings: []}
@@ -54,8 +55,4 @@ function auditRow({begun, end}: JournalledChange): AuditRow {
 
 function valueIn(value: JournalValue | null): Uint8Array | null {
   return value === null ? null : journalledBytes(value)
-}
-
-function shortKey(keys: Keys, key: string): string {
-  return key.startsWith(keys.all) ? key.slice(keys.all.length) : key
 }

@@ -11,7 +11,6 @@ import {clusterKeyValues, type MetaReading} from '../../../meta/reading.js'
 import {exactText} from '../../../meta/repository.js'
 import {type Plan, planOf, type Step} from '../../plan/plan.js'
 import {decodedText, recordText} from '../../plan/record-text.js'
-import type {Change} from '../../session/changes/guarded-writer.js'
 import {metaKinds} from '../../session/records/record-kinds.js'
 import {metaDifference} from './difference.js'
 import {prepareRestore} from './restoration.js'
@@ -38,7 +37,8 @@ export async function metaPatch(
   const kvs = await clusterKeyValues(after)
   const saved = {content: {revision: after.revision, kvs}, from: after.keys.cluster}
   const {changes} = await prepareRestore(before, saved, {only: patchedKinds, aliveServers: 0})
-  const written = changes.filter(isText)
+  // A plan is JSON, which cannot represent bytes that are not valid UTF-8.
+  const written = changes.filter(({after}) => !(after instanceof Uint8Array) || exactText(after) !== null)
   const steps = written.map(
     ({key, before: was, after: becomes}): Step => ({
       do: 'writeRecord',
@@ -63,9 +63,4 @@ async function leftOut(before: MetaReading, after: MetaReading, written: Readonl
   if (counts.size === 0) return []
   const kinds = [...counts].map(([kind, count]) => `${count} of ${kind}`)
   return [`skipped, because a plan cannot write them: ${kinds.join(', ')}`]
-}
-
-/** A plan is JSON, which cannot represent bytes that are not valid UTF-8. */
-function isText({after}: Change): boolean {
-  return after === null || typeof after === 'string' || exactText(after) !== null
 }
