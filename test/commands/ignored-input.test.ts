@@ -53,6 +53,21 @@ describe('input without an effect', () => {
   })
 })
 
+describe('a directory of backups that does not exist', () => {
+  test.each([
+    ['list', 0],
+    ['verify', 3],
+  ])('is named by backup %s', async (command, code) => {
+    const stderr = expect.stringContaining(`warning: directory ${import.meta.dirname}/mistyped does not exist\n`)
+    expect(await runCli(['backup', command, '--from', `${import.meta.dirname}/mistyped`])).toMatchObject({code, stderr})
+  })
+
+  test('is told from an empty one', async () => {
+    const {code, stderr} = await runCli(['backup', 'list', 'db/space', '--from', import.meta.dirname])
+    expect([code, stderr]).toEqual([0, 'none\n'])
+  })
+})
+
 describe('a stream with --limit 0', () => {
   test.each(['events --since all', 'meta watch'])('ends at once without a row: %s', async (line) => {
     expect(await run(`${line} --limit 0`)).toMatchObject({code: 0, stdout: ''})
