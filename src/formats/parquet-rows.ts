@@ -16,7 +16,7 @@ import {isObject, jsonOrNull, parseJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import type {DiskFile} from '../env/disk.js'
 import {CodedError, misuse} from '../errors/coded-error.js'
-import {jsonColumnsNote, typesNote} from './encoder.js'
+import {columnTypes, jsonColumnsNote, typesNote} from './encoder.js'
 import type {FileBytes} from './file-bytes.js'
 import {damagedColumn} from './parquet-checksums.js'
 import {parquetValues} from './parquet-values.js'
@@ -62,9 +62,12 @@ export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<Par
   return {columns: distinct(names), types: typesIn(metadata), valueColumns, pieces: all()}
 }
 
+/** Leaves out a type that this version does not know, so that the values of its column decide. */
 function typesIn(metadata: FileMetaData): Map<string, string> {
   const [types, json] = [noteOf(metadata, typesNote), noteOf(metadata, jsonColumnsNote)]
-  if (isObject(types)) return new Map(Object.entries(types).map(([name, type]) => [name, String(type)]))
+  const isKnown = (entry: [string, unknown]): entry is [string, string] =>
+    Object.values<unknown>(columnTypes).includes(entry[1])
+  if (isObject(types)) return new Map(Object.entries(types).filter(isKnown))
   return new Map(Array.isArray(json) ? json.map((name) => [name, 'json']) : [])
 }
 

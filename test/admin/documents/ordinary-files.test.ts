@@ -485,6 +485,13 @@ describe('the space for an export', () => {
     expect(await documentsOf('earlier.parquet', new Uint8Array(file))).toEqual([{meta: '1', title: '"1"'}])
   })
 
+  test.each(['"geo"', '7', 'null'])('to Parquet with the unknown type %s gets the type of its values', async (type) => {
+    const kvMetadata = [{key: 'vearchctl.types', value: `{"place": ${type}, "day": "string"}`}]
+    const columnData = ['place', 'day'].map((name) => ({name, data: ['2024-04-01']}))
+    const {space} = await imported('later.parquet', Buffer.from(parquetWriteBuffer({columnData, kvMetadata})))
+    expect(space.fields.map((field) => field.type)).toEqual(['date', 'string'])
+  })
+
   test.each<[string, unknown[], number]>([
     ['csv', ['a', 'b'], 1],
     ['csv', [true, 1], 1],
