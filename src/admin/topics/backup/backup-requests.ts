@@ -183,7 +183,9 @@ async function whenFree<T>(
   {refusal, isRepeated}: {refusal: unknown; readonly isRepeated: boolean},
   tell: (news: Text) => void,
 ): Promise<T> {
-  for (let [waitedMs, told] = [0, '']; ; ) {
+  let waitedMs = 0
+  let told = ''
+  for (;;) {
     const {detail, errorName} = toCodedError(refusal)
     const isUndoing = isRepeated && errorName === 'SPACE_EXIST' && waitedMs < undoneWithinMs
     if (!isUndoing && !busyWithBackup.test(detail)) throw refusal
