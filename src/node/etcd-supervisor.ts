@@ -245,10 +245,8 @@ export class EtcdSupervisor {
   }
 
   async #isReady(waitedMs: number): Promise<boolean> {
-    const {signal} = this.#stopping
-    const page = await etcdPage(this.endpoint, '/health', this.env.clock, {signal, tls: this.#tls})
-    // 3.4 answers {"health":"true"}, later versions may add a reason.
-    if (page === null || (!/"health":\s*"true"/.test(page) && waitedMs < unhealthyMs)) return false
+    const health = await this.#health()
+    if (health === 'silent' || (health === 'unhealthy' && waitedMs < unhealthyMs)) return false
     return this.#canWrite()
   }
 
@@ -287,6 +285,13 @@ export class EtcdSupervisor {
     } finally {
       await store.close()
     }
+  }
+
+  async #health(): Promise<'healthy' | 'unhealthy' | 'silent'> {
+    const {signal} = this.#stopping
+    const page = await etcdPage(this.endpoint, '/health', this.env.clock, {signal, tls: this.#tls})
+    // 3.4 answers {"health":"true"}, later versions may add a reason.
+    return page === null ? 'silent' : /"health":\s*"true"/.test(page) ? 'healthy' : 'unhealthy'
   }
 
   /** The last line that etcd logged as an error or, if there is none, its last line. */

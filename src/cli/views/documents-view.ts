@@ -18,10 +18,12 @@ export function documentView(documents: readonly unknown[], format: OutputFormat
   const names = new Set(documents.flatMap((document) => (isObject(document) ? Object.keys(document) : [])))
   const columns = [...names].map((name): [string, Column<unknown>] => [
     name,
-    {get: (row) => (isWhole ? ownValue(row, name) : brief(ownValue(row, name))) ?? null, narrow: 'cut'},
+    {get: (row) => (isWhole ? valueIn(row, name) : brief(valueIn(row, name))), narrow: 'cut'},
   ])
-  return {name: (row) => String(ownValue(row, '_id') ?? null), columns: Object.fromEntries(columns)}
+  return {name: (row) => String(valueIn(row, '_id')), columns: Object.fromEntries(columns)}
 }
+
+const valueIn = (row: unknown, name: string) => ownValue(row, name) ?? null
 
 function brief(value: unknown): unknown {
   if (!Array.isArray(value) || value.length <= elementsShown || typeof value[0] !== 'number') return value

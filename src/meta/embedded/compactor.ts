@@ -22,8 +22,16 @@ export class Compactor {
     readonly compact: (revision: number) => void,
   ) {}
 
-  /** Notes the revision and compacts what is old, now and then periodically. */
   start(): void {
+    this.#sample()
+  }
+
+  stop(): void {
+    this.#timer?.cancel()
+    this.#timer = null
+  }
+
+  #sample(): void {
     const {retentionMs, revisionsMax} = this.retention
     const atMs = this.clock.nowMs()
     const revision = this.revision()
@@ -32,11 +40,6 @@ export class Compactor {
     this.#samples = this.#samples.slice(old.length)
     const target = Math.max(old[old.length - 1]?.revision ?? 0, revision - revisionsMax)
     if (target > 0) this.compact(target)
-    this.#timer = this.clock.after(retentionMs / samplesPerRetention, () => this.start())
-  }
-
-  stop(): void {
-    this.#timer?.cancel()
-    this.#timer = null
+    this.#timer = this.clock.after(retentionMs / samplesPerRetention, () => this.#sample())
   }
 }

@@ -65,6 +65,10 @@ export class Draft extends StoreView {
     this.databases.leases.removeSync(leaseBytes(id))
   }
 
+  setCompactRevision(revision: number): void {
+    this.setFact('compactRevision', String(revision))
+  }
+
   /** Removes at most `changesMax` changes below the revision. Returns whether there may be more. */
   forgetChangesBelow(revision: number, changesMax: number): boolean {
     const {history} = this.databases

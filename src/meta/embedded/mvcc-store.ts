@@ -158,7 +158,7 @@ export class MvccStore {
     const reply = await this.#queue.submit((draft) => {
       if (revision > draft.revision) throw new EtcdFault('futureRevision')
       if (revision <= draft.compactRevision) throw new EtcdFault('compacted')
-      draft.setFact('compactRevision', String(revision))
+      draft.setCompactRevision(revision)
       return {revision: draft.revision}
     })
     this.#clean(revision)
