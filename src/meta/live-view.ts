@@ -102,6 +102,7 @@ export class LiveView<Store extends Pick<MetaStore, 'watch'> = MetaStore> {
     const reached = new Promise<void>((resolve) => {
       stopListening = this.onChange(() => this.#revision >= revision && resolve())
     })
+    // The view's signal is the outer one, so that a wait that the caller ends leaves no listener on it.
     await orAborted(orAborted(reached, signal), this.#stopping.signal).catch(() => {})
     stopListening()
     if (this.#revision < revision)

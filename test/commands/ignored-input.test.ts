@@ -62,7 +62,7 @@ describe('a directory of backups that does not exist', () => {
     expect(await runCli(['backup', command, '--from', `${import.meta.dirname}/mistyped`])).toMatchObject({code, stderr})
   })
 
-  test('is told from an empty one', async () => {
+  test('is not confused with one that has no backups of the space', async () => {
     const {code, stderr} = await runCli(['backup', 'list', 'db/space', '--from', import.meta.dirname])
     expect([code, stderr]).toEqual([0, 'none\n'])
   })

@@ -17,8 +17,9 @@ export abstract class StorageCommand<C extends Parameters> extends BaseCommand<C
     const deadline = timeout === undefined ? null : new CommandDeadline(this.env.clock, timeout, () => flags.from)
     const signal = deadline === null ? this.interrupt : AbortSignal.any([this.interrupt, deadline.signal])
     const read = async ({store, address}: NamedStorage) => {
-      // No error, because the first backup creates it. The store reports a directory that cannot be read.
-      if (isAbsolute(address) && !(await this.env.disk.exists(address).catch(() => true)))
+      const isDirectory = isAbsolute(address)
+      // A missing directory is only a warning, because the first backup creates it. One that cannot be read fails in `work`.
+      if (isDirectory && !(await this.env.disk.exists(address).catch(() => true)))
         notifyWarning(this.words, sentence`directory ${address} does not exist`)
       return work(store, signal)
     }
