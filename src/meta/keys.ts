@@ -139,12 +139,15 @@ export class Keys extends ClusterRoot {
   duty = (name: string): string => `${this.dutyPrefix}${name}`
   readonly dutyPrefix = `${this.root}/duty/`
 
+  /** The key without the cluster's prefix. A key of another cluster stays whole. */
+  relative = (key: string): string => (key.startsWith(this.all) ? key.slice(this.all.length) : key)
+
   parse(key: string): ParsedKey {
     if (!key.startsWith(this.all)) return {kind: 'unknown'}
     if (key === this.restart) return {kind: 'restart'}
     if (key === this.lastTransfer) return {kind: 'lastTransfer'}
     if (key.startsWith(this.routerPrefix)) return {kind: 'router', ip: key.slice(this.routerPrefix.length)}
-    const [kind = '', ...rest] = key.slice(this.all.length).split('/')
+    const [kind = '', ...rest] = this.relative(key).split('/')
     return this.#parseWithin(kind, rest)
   }
 

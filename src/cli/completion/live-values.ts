@@ -101,13 +101,12 @@ function* nodes(view: KnownCluster, isWanted: (id: NodeId) => boolean): Generato
 /** Keys relative to the cluster, as `meta get` accepts them. */
 function* ownKeys(view: KnownCluster): Generator<string> {
   const {keys, servers, partitions, dbs, spaces, users, roles, aliases, records} = view
-  const own = (key: string) => key.slice(keys.all.length)
-  for (const id of servers.keys()) yield own(keys.server(id))
-  for (const id of dbs.keys()) yield own(keys.db(id))
-  for (const [id, {db_id}] of spaces) yield own(keys.space(db_id, id))
-  for (const name of users.keys()) yield own(keys.user(name))
-  for (const name of roles.keys()) yield own(keys.role(name))
-  for (const name of aliases.keys()) yield own(keys.alias(name))
-  for (const key of records.keys()) yield own(key)
-  for (const id of partitions.keys()) yield own(keys.partition(id))
+  for (const id of servers.keys()) yield keys.relative(keys.server(id))
+  for (const id of dbs.keys()) yield keys.relative(keys.db(id))
+  for (const [id, {db_id}] of spaces) yield keys.relative(keys.space(db_id, id))
+  for (const name of users.keys()) yield keys.relative(keys.user(name))
+  for (const name of roles.keys()) yield keys.relative(keys.role(name))
+  for (const name of aliases.keys()) yield keys.relative(keys.alias(name))
+  for (const key of records.keys()) yield keys.relative(key)
+  for (const id of partitions.keys()) yield keys.relative(keys.partition(id))
 }

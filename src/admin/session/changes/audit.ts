@@ -36,9 +36,8 @@ export async function showAudit(journal: Journal, keys: Keys, txn: string): Prom
     throw notFound(sentence`change ${txn} does not exist in ${journal.path}`, 'vearchctl audit list')
   }
   const {changes, request = null} = change.begun
-  const shortKey = (key: string) => (key.startsWith(keys.all) ? key.slice(keys.all.length) : key)
   const rows = changes.flatMap(({key, before, after}) =>
-    recordChanges(valueIn(before), valueIn(after)).map((field) => ({key: shortKey(key), ...field})),
+    recordChanges(valueIn(before), valueIn(after)).map((field) => ({key: keys.relative(key), ...field})),
   )
   const requested = request === null ? [] : [{key: request, field: '(request)', before: null, after: null}]
   return {rows: [...requested, ...rows], source: journal.path, warnings: []}

@@ -120,7 +120,7 @@ function subjectOf(keys: Keys, {key, before, after}: KeyChange): string {
   const parsed = keys.parse(key)
   const named = recordIn(after) ?? recordIn(before)
   const name = typeof named?.name === 'string' && named.name !== '' ? named.name : null
-  const short = key.slice(keys.all.length)
+  const short = keys.relative(key)
   switch (parsed.kind) {
     case 'server':
     case 'failServer':

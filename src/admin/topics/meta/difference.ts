@@ -16,7 +16,7 @@ export interface RecordDifference extends FieldChange {
  */
 export async function metaDifference(before: MetaReading, after: MetaReading): Promise<Listing<RecordDifference>> {
   const kvs = await keyValuesUnder(before, before.keys.all)
-  const old = new Map(kvs.map(({key, value}) => [key.slice(before.keys.all.length), value]))
+  const old = new Map(kvs.map(({key, value}) => [before.keys.relative(key), value]))
   const rows: RecordDifference[] = []
   const difference = (key: string, was: Uint8Array | null, is: Uint8Array | null) => {
     const kind = kindOf(after.keys.parse(`${after.keys.all}${key}`))
@@ -24,7 +24,7 @@ export async function metaDifference(before: MetaReading, after: MetaReading): P
     for (const field of recordChanges(was, is)) rows.push({kind, key, change, ...field})
   }
   for await (const {key: whole, value} of after.scan(after.keys.all)) {
-    const key = whole.slice(after.keys.all.length)
+    const key = after.keys.relative(whole)
     difference(key, old.get(key) ?? null, value)
     old.delete(key)
   }

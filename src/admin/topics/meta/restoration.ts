@@ -68,7 +68,7 @@ export async function prepareRestore(
   const saved = new Keys(from)
   const wanted = new Map<string, Uint8Array>()
   for (const kv of content.kvs.values()) {
-    const key = `${live.keys.all}${kv.key.slice(saved.all.length)}`
+    const key = `${live.keys.all}${saved.relative(kv.key)}`
     if (kv.key.startsWith(saved.all) && isRestored(live.keys, key, options)) wanted.set(key, kv.value)
   }
   if ([...wanted].some(([key, value]) => isRedactedUser(live.keys, key, value))) {
