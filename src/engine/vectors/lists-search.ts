@@ -9,7 +9,7 @@ import type {Steps} from '../runtime/steps.js'
 import {paddedDimension, type ResidentIndex} from './index-layout.js'
 import {centreCodes, codesOfList, homeList, listArrays} from './lists-layout.js'
 import type {IndexedPart, QuerySearch, SearchTerms} from './query-search.js'
-import {codeMicros, screenMicros} from './search-costs.js'
+import {batchRowsMax, batchRowsMin, codeMicros, screenMicros} from './search-costs.js'
 import {Smallest} from './smallest.js'
 
 export interface Probing {
@@ -27,9 +27,6 @@ const rowsPerHit = 16
 /** With these margins, `nprobe` and `recall_num` give at least the recall that they gave in versions up to 0.3.0. */
 const probesMargin = 1.5
 const candidatesMargin = 1.25
-/** Batches grow between these sizes, because the first rows set the limit that lets the kernels drop the later ones. */
-const batchRowsMin = 32
-const batchRowsMax = 512
 /** A vector of a list may be at a smaller angle to the query than its centre: by so many standard deviations of chance. */
 const angleDeviations = 3
 

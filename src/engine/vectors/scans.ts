@@ -3,11 +3,8 @@
 import {type Bitmap, hasRow, nextRow} from '../bitmap.js'
 import type {Steps} from '../runtime/steps.js'
 import type {IndexedPart, QuerySearch, SearchedPart} from './query-search.js'
-import {hasTellingSigns, screenMicros} from './search-costs.js'
+import {batchRowsMax, batchRowsMin, hasTellingSigns, screenMicros} from './search-costs.js'
 
-/** Batches grow between these sizes, because the first rows set the limit that lets the kernels drop the later ones. */
-const batchRowsMin = 32
-const batchRowsMax = 512
 const slackMax = 4.5
 
 export function* scanVectors(search: QuerySearch, part: number, {vectors, accepted}: SearchedPart): Steps {

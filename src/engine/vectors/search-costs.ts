@@ -36,3 +36,7 @@ export function screenMicros(dimension: number): number {
 export function walkMicros(dimension: number, ef: number): number {
   return 10 + ef * (0.5 + paddedDimension(dimension) / (isWalkedBySigns(dimension) ? 900 : 450))
 }
+
+/** Batches grow between these sizes, because the first rows set the limit that lets the kernels drop the later ones. */
+export const batchRowsMin = 32
+export const batchRowsMax = 512

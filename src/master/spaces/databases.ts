@@ -26,8 +26,7 @@ export class Databases {
   async create(name: string, call: Call): Promise<Db> {
     const {signal} = call
     requireValidName('db', name)
-    const {repository} = this.dependencies
-    const {keys, store} = repository
+    const {keys, store} = this.dependencies.repository
     const {highest: held} = await askServers(this.dependencies, call)
     return amend(store, {signal}, async () => {
       const ids = await nextIds(this.dependencies, 'db', {count: 1, held}, {signal})
@@ -65,8 +64,7 @@ export class Databases {
    * retry.
    */
   async delete(nameOrId: string, {signal}: Call): Promise<void> {
-    const {repository} = this.dependencies
-    const {keys, store} = repository
+    const {keys, store} = this.dependencies.repository
     await amend(store, {signal}, async () => {
       const db = await findDb(this.dependencies, nameOrId, {signal})
       const {id, name} = db.value

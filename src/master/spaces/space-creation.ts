@@ -199,8 +199,7 @@ export class SpaceCreation {
   }
 
   async #publish(reserved: Space, claimKey: string, {signal}: Call): Promise<Space> {
-    const {repository} = this.dependencies
-    const {keys, store} = repository
+    const {keys, store} = this.dependencies.repository
     const {id, db_id, refresh_interval = refreshIntervalMsDefault, enable_id_cache = false} = reserved
     const space: Space = {...reserved, version: reserved.version + 1, enabled: true}
     const config: SpaceConfig = {id, db_id, slow_search_time: slowSearchMsDefault, refresh_interval, enable_id_cache}
