@@ -27,6 +27,9 @@ export const routineChinese = {
     '正在等待 {name} 重新启动；若未启动，请查看其日志和 vearchctl doctor',
   'waiting for {name}, which still runs an earlier version; if this lasts, install the package on {host}':
     '正在等待 {name}，它仍在运行较早版本；如果持续如此，请在 {host} 上安装软件包',
+  'waiting for another node stop or node restart': '正在等待另一个 node stop 或 node restart',
+  'a rolling restart is about to stop node {}; vearchctl tasks cancel restart ends it':
+    '滚动重启即将停止节点 {0}；vearchctl tasks cancel restart 可将其结束',
   'waiting until the cluster is healthy': '正在等待集群恢复健康',
   'waiting for {task}, which the restart of a master would interrupt': '正在等待 {task}，重启 master 会使其中断',
   'another restart is unfinished: {}': '另一次重启尚未完成：{0}',

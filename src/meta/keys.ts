@@ -122,6 +122,8 @@ export class Keys extends ClusterRoot {
   /** Vearch names its locks by keys that already have the prefix, so the prefix appears twice. */
   lock = (name: string): string => `${this.root}/lock/${this.root}/lock/${name}`
   readonly lockPrefix = `${this.root}/lock/`
+  /** Held by a command that stops servers. Vearch does not have this key. */
+  readonly stopLock = `${this.lock('node-stop')}/0`
 
   /** A deleted space or range in its grace period, by the version that the space had. Vearch does not have this key. */
   deletion = (id: SpaceId, version: number): string => `${this.deletionPrefix}${id}/${version}`

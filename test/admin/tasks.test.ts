@@ -2,7 +2,7 @@ import {expect, test} from 'vitest'
 import {healthOf} from '../../src/admin/diagnosis/health/health.js'
 import {replicaLines} from '../../src/admin/topics/partitions/replica-line.js'
 import {clusterProcesses} from '../../src/admin/topics/restart/cluster-processes.js'
-import {nextMove} from '../../src/admin/topics/restart/restart-move.js'
+import {nextMove, objectionsToStop} from '../../src/admin/topics/restart/restart-move.js'
 import {listTasks} from '../../src/admin/topics/tasks/list-tasks.js'
 import {nodeId} from '../../src/entity/ids.js'
 import type {RaftStatus} from '../../src/entity/report.js'
@@ -130,6 +130,28 @@ function restartOfTwo(cluster: ClusterFixture) {
   const record = {steps, at: -1, asked: null, forced: null, sinceMs: 0, changedMs: 0}
   return (version: string | null) => nextMove({...record, version}, cluster.snapshot(), {forced: [], isByCommand: true})
 }
+
+test('no process is restarted while a command holds the lock for stops', () => {
+  const cluster = new ClusterFixture()
+  const move = restartOfTwo(cluster)
+  cluster.records.set(keys.stopLock, 'host')
+  expect(move(null)).toMatchObject({do: 'wait', messages: [{id: 'restart.stop'}]})
+  cluster.records.delete(keys.stopLock)
+  expect(move(null)).toMatchObject({do: 'ask'})
+})
+
+test('no other server is stopped between the turn of a server and its restart', () => {
+  const cluster = new ClusterFixture()
+  const move = restartOfTwo(cluster)(null)
+  const reasons = (node: number) => objectionsToStop(cluster.snapshot(), [nodeId(node)]).map(({reason}) => `${reason}`)
+  expect(reasons(3)).toEqual([])
+  cluster.records.set(keys.restart, move.do === 'ask' && move.record)
+  expect(reasons(3)).toEqual([expect.stringContaining('a rolling restart is about to stop node 2')])
+  expect(reasons(2)).toEqual([])
+  const key = keys.startedServer(nodeId(2))
+  cluster.records.set(key, {...(cluster.records.get(key) as object), instance: 'new2'})
+  expect(reasons(3)).toEqual([])
+})
 
 test('no process is restarted while a replica gets a checkpoint', () => {
   const cluster = new ClusterFixture()

@@ -54,6 +54,25 @@ test('a restart refuses others that are not forced, until it is killed', async (
   await until('the lock has ended', async () => !(await isLocked()), 30_000)
 })
 
+test('only the server whose turn it is in a rolling restart may be stopped, and that outdates a turn in flight', async () => {
+  const {cluster, confs} = await startCluster(3)
+  const client = etcdClient(`${cluster.masters[0]?.etcd}`)
+  onTestFinished(() => client.close())
+  const {instance} = (await client.get('/test/vearchctl/servers/1').json()) as {instance: string}
+  const turn = {steps: [{name: 'node 1', instance}], at: 0, sinceMs: Date.now(), changedMs: Date.now()}
+  const key = '/test/vearchctl/restart'
+  await client.put(key).value(JSON.stringify({...turn, version: null, asked: null, forced: null}))
+  const stored = async () => (await client.get(key).exec()).kvs[0]
+  const before = await stored()
+  const refusal = {code: 6, stderr: expect.stringContaining('a rolling restart is about to stop node 1')}
+  for (const verb of ['stop', 'restart'])
+    expect(await runCli(['node', verb, '2', '-y', ...at(confs[0])])).toMatchObject(refusal)
+  expect(await runCli(['node', 'stop', '1', '-y', ...at(confs[0])])).toMatchObject({code: 0})
+  const after = await stored()
+  expect(after?.value).toEqual(before?.value)
+  expect(after?.mod_revision).not.toBe(before?.mod_revision)
+})
+
 test('a full etcd does not prevent a stop', async () => {
   const {cluster, confs} = await startCluster(3, false)
   const client = etcdClient(`${cluster.masters[0]?.etcd}`)

@@ -16,7 +16,6 @@ import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, configError, misuse, refused} from '../../../errors/coded-error.js'
 import {mayKill, restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {killCommand, startsSeveral} from '../../diagnosis/remedies/start-commands.js'
-import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {overrule, type Proposal, proposal} from '../../session/changes/proposal.js'
 import {readConfig} from '../../session/config/read-config.js'
@@ -26,6 +25,7 @@ import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot, collectUntil} from '../../snapshot/collect-snapshot.js'
 import {awaitsLeader, hasReport, heldBy, leadersByNode} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
+import {objectionsToStop} from '../restart/restart-move.js'
 import {registeredServer} from './registered.js'
 import {type DetachRequest, startInBackground} from './start-detached.js'
 import {type NodeProcess, runningNode, stopNode} from './stop-node.js'
@@ -83,7 +83,7 @@ export async function restartsOf(
     step: `restart node ${node} (process ${pid}) with ${conf}`,
     subject: conf,
   }))
-  const objections = groups.flatMap((group) => stopObjections(snapshot, group.map(nodeOf)))
+  const objections = groups.flatMap((group) => objectionsToStop(snapshot, group.map(nodeOf)))
   return {plan: proposal('node restart', steps, {objections}), groups}
 }
 
@@ -228,7 +228,7 @@ export async function restartNodes(
 
 /** Checks again, because other servers may have failed since the plan was made. */
 async function refuseLoss(session: Session, group: readonly Restart[], forced: readonly string[]): Promise<void> {
-  const against = (snapshot: ClusterSnapshot) => stopObjections(snapshot, group.map(nodeOf))
+  const against = (snapshot: ClusterSnapshot) => objectionsToStop(snapshot, group.map(nodeOf))
   const objections = against(await collectUntil(session, (snapshot) => against(snapshot).length === 0))
   overrule(proposal('node restart', [], {objections}), forced)
 }

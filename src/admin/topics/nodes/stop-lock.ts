@@ -1,6 +1,6 @@
 /**
  * Lets one `node stop` or `node restart` run at a time. Two at once could each pass the quorum check, and together take a partition's
- * majority. The lock has a lease, so it ends with a command that dies.
+ * majority. The lock has a lease, so it ends with a command that dies. A rolling restart gives no process its turn meanwhile.
  */
 import {hostname} from 'node:os'
 import {sentence, type Text} from '../../../entity/sentence.js'
@@ -8,6 +8,7 @@ import {withTimeout} from '../../../env/tasks/with-timeout.js'
 import {isError, refused} from '../../../errors/coded-error.js'
 import {Keys} from '../../../meta/keys.js'
 import {LeaseKeeper} from '../../../meta/lease-keeper.js'
+import {unchanged} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
@@ -24,10 +25,16 @@ export async function lockStops(
   // With other roles, the store may stop too. The lock could then not be released, and would still be there after the next start.
   if (forced.includes('quorum') || forced.includes('roles')) return async () => {}
   const {env, signal} = session
-  const key = `${new Keys(await session.cluster()).lock('node-stop')}/0`
-  const options = {key, value: hostname(), ttlSeconds: 10, mayTake: () => false}
-  const keeper = new LeaseKeeper(await writer.forProgress(), env, options)
-  await withTimeout({...env, signal}, 5_000, (limit) => keeper.start(limit)).catch((thrown: unknown) => {
+  const [keys, store] = [new Keys(await session.cluster()), await writer.forProgress()]
+  const options = {key: keys.stopLock, value: hostname(), ttlSeconds: 10, mayTake: () => false}
+  const keeper = new LeaseKeeper(store, env, options)
+  await withTimeout({...env, signal}, 5_000, async (signal) => {
+    await keeper.start(signal)
+    // A new revision of its record makes a rolling restart fail to write a turn that it has chosen before the lock was there.
+    const kv = await store.get(keys.restart, {signal})
+    if (kv === null) return
+    await store.transact({compare: [unchanged(kv)], then: [{type: 'put', key: kv.key, value: kv.value}]}, {signal})
+  }).catch((thrown: unknown) => {
     signal.throwIfAborted()
     if (!isError(thrown, 'GUARD_FAILED'))
       return warn(sentence`the metadata cannot be written, so no lock prevents other stops meanwhile`)

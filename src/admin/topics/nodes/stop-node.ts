@@ -13,7 +13,6 @@ import {sentence} from '../../../entity/sentence.js'
 import {openFilesOf} from '../../../env/process/directory-claim.js'
 import {askToStop, directoriesOf, findHolder, holderOf} from '../../../env/process/directory-lock.js'
 import {CodedError, notFound, refused} from '../../../errors/coded-error.js'
-import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
 import type {NodeAddress, NodeAnswer} from '../../session/node-calls.js'
@@ -22,6 +21,7 @@ import {readText} from '../../session/text-file.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {readDataDirectories} from '../../snapshot/disk-reading.js'
 import {clusterProcesses} from '../restart/cluster-processes.js'
+import {objectionsToStop} from '../restart/restart-move.js'
 import {rolesInLogName} from './log-name.js'
 import {processOf, resolveNode} from './operate-node.js'
 
@@ -107,7 +107,7 @@ async function localProcess(
   const nodesText = all.length === 0 ? 'a server without an id' : all.map((node) => `node ${node}`).join(', ')
   const step = {step: `stop process ${pid}, ${nodesText}`, subject: place}
   const roles = await rolesOf(session, pid, all)
-  const objections = [...stopObjections(snapshot, all), ...roleObjections(roles)]
+  const objections = [...objectionsToStop(snapshot, all), ...roleObjections(roles)]
   return {nodes: all, pid, place, address: null, plan: proposal('node stop', [step], {objections})}
 }
 
@@ -137,7 +137,7 @@ export async function remoteNode(session: Session, id: NodeId, snapshot: Cluster
   // With `--ps`, other servers end with the process.
   const all = clusterProcesses(snapshot).find((one) => one.nodes.includes(id))?.nodes ?? [id]
   const step = {step: `stop node ${all.join(', node ')}, process ${pid} at ${place}`, subject: `node ${id}`}
-  const objections = [...stopObjections(snapshot, all), ...roleObjections(roles)]
+  const objections = [...objectionsToStop(snapshot, all), ...roleObjections(roles)]
   return {nodes: all, pid, place, address, plan: proposal('node stop', [step], {objections})}
 }
 

@@ -18,7 +18,7 @@ import {healthOf} from '../../diagnosis/health/health.js'
 import {stopObjections} from '../../diagnosis/remedies/stop-objections.js'
 import {type Message, texts} from '../../messages/message.js'
 import {type Objection, overrule, proposal} from '../../session/changes/proposal.js'
-import {restartIn} from '../../session/records/metadata-reader.js'
+import {readableAt, restartIn} from '../../session/records/metadata-reader.js'
 import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas, leaderOf, type ObservedPartition} from '../../snapshot/observed-partition.js'
 import {awaitsLeader, heldBy} from '../../snapshot/replica-facts.js'
@@ -31,6 +31,7 @@ const say = texts({
   'restart.return': 'waiting for {name} to start again; if it does not, see its log and vearchctl doctor',
   'restart.earlier':
     'waiting for {name}, which still runs an earlier version; if this lasts, install the package on {host}',
+  'restart.stop': 'waiting for another node stop or node restart',
   'restart.health': 'waiting until the cluster is healthy',
   'restart.backup': 'waiting for {task}, which the restart of a master would interrupt',
 })
@@ -67,6 +68,7 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
       throw refused(detail, sentence`install the package on ${now.host}, and run this command again`)
     }
   }
+  if (readableAt(snapshot.metadata, snapshot.metadata.keys.stopLock)) return wait(say('restart.stop'))
   const {word, reasons} = healthOf(snapshot)
   const open = dueSteps(record, all)
   const mayGoOn = version !== null && word === 'DEGRADED' && reasons.every(({id}) => id === 'health.partitions')
@@ -132,6 +134,16 @@ export function dueSteps({steps, version}: Pick<RollingRestart, 'steps' | 'versi
     const process = processOfStep(all, step)
     return process === undefined || hasRestarted(step, all, version) ? [] : {at, process}
   })
+}
+
+/** As `stopObjections`. It also objects while another server has its turn and still runs, because that may stop at any moment. */
+export function objectionsToStop(snapshot: ClusterSnapshot, nodes: readonly NodeId[]): Objection[] {
+  const record = restartIn(snapshot.metadata)?.value
+  const due = dueSteps({steps: record?.steps ?? [], version: null}, clusterProcesses(snapshot))
+  const leaving = due.find(({at}) => at === record?.at)?.process.nodes[0]
+  if (leaving === undefined || nodes.includes(leaving)) return stopObjections(snapshot, nodes)
+  const reason = sentence`a rolling restart is about to stop node ${leaving}; vearchctl tasks cancel restart ends it`
+  return [{guard: 'quorum', reason}, ...stopObjections(snapshot, nodes)]
 }
 
 /** Errors: GUARD_FAILED if nothing can restart the process. */
