@@ -209,6 +209,8 @@ const chinese = {
   'They are chosen among only {count} of the {of} documents: the oldest of their partitions.':
     '它们仅从 {of} 个文档中的 {count} 个里选出，即各自分区中最早写入的文档。',
   'A map of {count} document(s)': '{count} 个文档的地图',
+  'Arrow keys go from point to point. Enter finds similar documents.':
+    '用方向键在各点之间移动，按 Enter 查找相似文档。',
   'Running now': '正在运行',
   'None at the moment.': '目前没有。',
   'Slow ones': '慢请求',

@@ -223,6 +223,40 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     expect(faults).toEqual([])
   })
 
+  test('the keyboard reaches every point of the map, and opens its search', async () => {
+    const {page, faults} = await open('data/db/odd/map')
+    await page.getByText('15 random documents').waitFor()
+    await page.getByLabel('Colour by').press('Tab')
+    await page.getByText('Arrow keys go from point to point.').waitFor()
+    const announced = page.locator('[aria-live] .pointed > b')
+    const press = async (key: string) => {
+      await page.keyboard.press(key)
+      const {x = 0, y = 0} = (await page.locator('.ring').boundingBox()) ?? {}
+      return {id: await announced.textContent(), x, y}
+    }
+    const arrows = ['ArrowLeft', 'ArrowRight', 'ArrowUp', 'ArrowDown']
+    // Walks to each point that it has seen, as a person would, and tries all four keys there.
+    let here = await press('ArrowDown')
+    const seen = new Map([[here.id, here]])
+    for (const goal of seen.values()) {
+      for (const arrow of arrows) {
+        for (let steps = 0; here.id !== goal.id; steps++) {
+          expect(steps).toBeLessThan(15)
+          const [dx, dy] = [goal.x - here.x, goal.y - here.y]
+          const [horizontal, vertical] = [dx < 0 ? 'ArrowLeft' : 'ArrowRight', dy < 0 ? 'ArrowUp' : 'ArrowDown']
+          here = await press(Math.abs(dx) > Math.abs(dy) ? horizontal : vertical)
+        }
+        here = await press(arrow)
+        seen.set(here.id, here)
+      }
+    }
+    expect(seen.size).toBe(15)
+    await expectAccessible(page)
+    await page.keyboard.press('Enter')
+    await page.waitForURL(new RegExp(`search\\?id=${here.id}&field=a$`))
+    expect(faults).toEqual([])
+  })
+
   test('says which partitions are missing from the counts and the map', async () => {
     const {page, faults} = await open('rest')
     const errors = ['space:[odd] partition:[5] node:[3] is not alive']

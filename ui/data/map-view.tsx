@@ -80,22 +80,25 @@ export function MapView({space}: {readonly space: SpaceInfo}) {
           documents={documents}
           places={places}
           colouring={colouring}
+          pointed={pointed}
           onPoint={setPointed}
           onChoose={({_id}) => location.assign(searchAddress(space, _id, new URLSearchParams({field: vectorField})))}
         />
-        {pointed !== null && (
-          <div class={hasPictures ? 'pointed' : 'pointed wide'}>
-            {hasPictures && Array.isArray(pointed[vectorField]) && (
-              <VectorPicture vector={pointed[vectorField] as number[]} id={pointed._id} />
-            )}
-            <b>{pointed._id}</b>
-            {scalars.map(({name}) => (
-              <small key={name}>
-                <b>{name}</b> {valueText(pointed[name])}
-              </small>
-            ))}
-          </div>
-        )}
+        <div aria-live="polite" aria-atomic="true">
+          {pointed !== null && (
+            <div class={hasPictures ? 'pointed' : 'pointed wide'}>
+              {hasPictures && Array.isArray(pointed[vectorField]) && (
+                <VectorPicture vector={pointed[vectorField] as number[]} id={pointed._id} />
+              )}
+              <b>{pointed._id}</b>
+              {scalars.map(({name}) => (
+                <small key={name}>
+                  <b>{name}</b> {valueText(pointed[name])}
+                </small>
+              ))}
+            </div>
+          )}
+        </div>
       </div>
     </section>
   )
@@ -158,6 +161,7 @@ interface ScatterProps {
   readonly documents: readonly Doc[]
   readonly places: Places
   readonly colouring: Colouring
+  readonly pointed: Doc | null
   readonly onPoint: (document: Doc | null) => void
   readonly onChoose: (document: Doc) => void
 }
@@ -167,7 +171,16 @@ const margin = 16
 /** How near the pointer has to be to a document, in units of the canvas. */
 const reach = 18
 
-function Scatter({documents, places, colouring, onPoint, onChoose}: ScatterProps) {
+type Point = readonly [x: number, y: number]
+
+const directions: Readonly<Record<string, Point>> = {
+  ArrowLeft: [-1, 0],
+  ArrowRight: [1, 0],
+  ArrowUp: [0, -1],
+  ArrowDown: [0, 1],
+}
+
+function Scatter({documents, places, colouring, pointed, onPoint, onChoose}: ScatterProps) {
   const canvas = useRef<HTMLCanvasElement>(null)
   const points = useMemo(() => fitted(places), [places])
   useEffect(() => {
@@ -186,31 +199,67 @@ function Scatter({documents, places, colouring, onPoint, onChoose}: ScatterProps
   }, [points, colouring, documents])
   const nearest = ({offsetX, offsetY}: MouseEvent): Doc | null => {
     const scale = side / (canvas.current?.clientWidth || side)
-    let [best, distance] = [-1, reach]
-    for (const [at, [x, y]] of points.entries()) {
-      const away = Math.hypot(x - offsetX * scale, y - offsetY * scale)
-      if (away < distance) [best, distance] = [at, away]
-    }
-    return documents[best] ?? null
+    return documents[closest(points, ([x, y]) => Math.hypot(x - offsetX * scale, y - offsetY * scale), reach)] ?? null
   }
+  const marked = pointed === null ? undefined : points[documents.indexOf(pointed)]
+  const press = (event: KeyboardEvent) => {
+    if (event.key === 'Enter' && pointed !== null) onChoose(pointed)
+    const direction = directions[event.key]
+    // With these keys, an arrow is the browser's Back or Forward.
+    if (direction === undefined || event.altKey || event.metaKey) return
+    event.preventDefault()
+    canvas.current?.scrollIntoView({block: 'nearest'})
+    onPoint(documents[step(points, marked, direction)] ?? pointed)
+  }
+  const [x, y] = marked?.map((value) => (100 * value) / side) ?? []
   return (
-    <canvas
-      ref={canvas}
-      width={side}
-      height={side}
-      role="img"
-      aria-label={t('A map of {count} document(s)', {count: documents.length})}
-      onPointerMove={(event) => onPoint(nearest(event))}
-      onClick={(event) => {
-        const document = nearest(event)
-        if (document !== null) onChoose(document)
-      }}
-    />
+    <>
+      {/* biome-ignore lint/a11y/noInteractiveElementToNoninteractiveRole: with this role, screen readers pass the arrow keys on */}
+      <canvas
+        ref={canvas}
+        width={side}
+        height={side}
+        tabIndex={documents.length > 0 ? 0 : -1}
+        role="application"
+        aria-label={t('A map of {count} document(s)', {count: documents.length})}
+        aria-describedby="map-keys"
+        onKeyDown={press}
+        onPointerMove={(event) => onPoint(nearest(event))}
+        onClick={(event) => {
+          const document = nearest(event)
+          if (document !== null) onChoose(document)
+        }}
+      />
+      {x !== undefined && <span class={x < 50 ? 'ring left' : 'ring'} style={{left: `${x}%`, top: `${y}%`}} />}
+      <p id="map-keys" class="fine">
+        {t('Arrow keys go from point to point. Enter finds similar documents.')}
+      </p>
+    </>
   )
 }
 
+/** The index of the point with the least distance below `limit`, or -1. */
+function closest(points: readonly Point[], distanceOf: (point: Point) => number, limit = Infinity): number {
+  const distances = points.map(distanceOf)
+  const least = Math.min(...distances)
+  return least < limit ? distances.indexOf(least) : -1
+}
+
+/**
+ * The index of the point that an arrow key leads to, or -1: at first the one in the middle, then the closest within 45° of
+ * the direction. By Manhattan distance, a step towards a point never leads away from it, so all can be reached.
+ */
+function step(points: readonly Point[], from: Point | undefined, [right, down]: Point): number {
+  if (from === undefined) return closest(points, ([x, y]) => Math.hypot(x - side / 2, y - side / 2))
+  return closest(points, ([x, y]) => {
+    const [dx, dy] = [x - from[0], y - from[1]]
+    const [ahead, aside] = [dx * right + dy * down, Math.abs(dx * down + dy * right)]
+    return ahead > 0 && aside <= ahead ? ahead + aside : Infinity
+  })
+}
+
 /** Moves and scales the places so that they fill the canvas. On an axis where they do not differ, they are in the middle. */
-function fitted(places: Places): readonly (readonly [number, number])[] {
+function fitted(places: Places): readonly Point[] {
   const range = (axis: number): readonly [number, number] => {
     const values = places.map((place) => place[axis] ?? 0)
     return [Math.min(...values), Math.max(...values)]
