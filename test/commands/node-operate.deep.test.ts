@@ -291,6 +291,25 @@ describe('node start --detach', () => {
     await until('the server has ended', async () => (await readFile(pidFile).catch(() => null)) === null, 30_000)
   })
 
+  test('node restart keeps the flags of a server that has not recorded its start yet, and tells it from one on another machine', async () => {
+    const [rpc, heartbeat, replicate] = await freePorts(3)
+    const ports = `--rpc-port ${rpc} --raft-heartbeat-port ${heartbeat} --raft-replicate-port ${replicate}`
+    expect((await detach(...ports.split(' '))).code).toBe(0)
+    const record = async (key: string) => (await json('meta', 'get', key)).body.data?.[0]?.value as object
+    const [third, first] = [await record('vearchctl/servers/3'), await record('vearchctl/servers/1')]
+    const putStart = async (id: number, value: object) => {
+      const words = ['meta', 'put', `vearchctl/servers/${id}`, JSON.stringify(value), '--force=blind', '-y']
+      expect((await run(...words)).code).toBe(0)
+    }
+    await putStart(1, {...third, pid: 1})
+    expect((await run('node', 'restart', '1', '--dry-run')).stderr).toContain('node 1 runs on another machine')
+    await putStart(1, first)
+    await putStart(3, {...third, pid: 1})
+    expect((await run('node', 'restart', conf, '-y')).code).toBe(0)
+    expect(await record('server/3')).toMatchObject({rpc_port: rpc})
+    expect((await run('node', 'stop', '--pid-file', pidFile, '-y')).code).toBe(0)
+  })
+
   test('node stop is refused if a partition would lose its majority', async () => {
     const {code, stderr} = await run('node', 'stop', '1', '-y')
     expect([code, stderr]).toEqual([6, expect.stringContaining('--force=quorum')])

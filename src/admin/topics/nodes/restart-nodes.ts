@@ -14,6 +14,7 @@ import {assertOwnData} from '../../../env/process/data-owner.js'
 import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, configError, misuse, refused} from '../../../errors/coded-error.js'
+import {readIdentity} from '../../../ps/server/node-identity.js'
 import {mayKill, restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {killCommand, startsSeveral} from '../../diagnosis/remedies/start-commands.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
@@ -93,18 +94,21 @@ interface StartPlace extends Pick<DetachRequest, 'words'> {
 }
 
 /** Null if the server does not run on this machine, or if its record does not say how it was started. */
-async function placeHere({conf, command, pid, data: [directory]}: StartedServer): Promise<StartPlace | null> {
+async function placeHere(session: Session, id: NodeId, started: StartedServer): Promise<StartPlace | null> {
+  const {conf, command, pid, data} = started
+  const [directory] = data
   if (conf === undefined || command === undefined || directory === undefined) return null
   const holder = await findHolder(directory)
-  // The same path may be in use on another machine.
-  if (holder === null || (pid !== undefined && holder.pid !== pid)) return null
+  const owner = await readIdentity(session.env.disk, directory, await session.cluster()).catch(() => null)
+  // The same path may be in use on another machine. The pid is not enough: a server that is starting still has its former record.
+  if (holder === null || (pid !== undefined && holder.pid !== pid && owner !== id)) return null
   return {conf, directory, words: wordsOfCommand(command).filter((word) => word !== '--detach')}
 }
 
 async function placeOfNode(session: Session, id: NodeId, snapshot: ClusterSnapshot): Promise<StartPlace> {
   await registeredServer(await session.reading(), id)
   const started = snapshot.metadata.startedServers.get(id)?.value
-  const place = started === undefined || started.unit !== undefined ? null : await placeHere(started)
+  const place = started === undefined || started.unit !== undefined ? null : await placeHere(session, id, started)
   if (place !== null) return place
   throw startedOtherwise(id, snapshot)
 }
@@ -121,7 +125,7 @@ function startedOtherwise(id: NodeId, snapshot: ClusterSnapshot): Error {
 async function placesOfFile(session: Session, conf: string, snapshot: ClusterSnapshot): Promise<StartPlace[]> {
   const places: StartPlace[] = []
   for (const [id, {value}] of snapshot.metadata.startedServers) {
-    const place = value.conf === resolve(conf) ? await placeHere(value) : null
+    const place = value.conf === resolve(conf) ? await placeHere(session, id, value) : null
     // A restart here would replace the process of the systemd unit by a detached one.
     if (place !== null && value.unit !== undefined) throw startedOtherwise(id, snapshot)
     if (place !== null) places.push({...place, conf})
