@@ -39,3 +39,11 @@ test('words are marked by code points, also after the heading of a chunk', async
   const shown = await hitsText([hit], schema, {...layout, colors: true})
   expect(shown.split('\n')).toEqual([expect.stringContaining('a.md:7'), '    😀 \x1b[33m备份\x1b[0m', ''])
 })
+
+test('lines are broken without losing a character, and a long address stays in one piece', async () => {
+  const address = `https://example.com/${'a'.repeat(60)}`
+  const text = `${'“ 备份（ a|b ||，'.repeat(9)} ${address} 《`
+  const [, ...lines] = (await hitsText([{_id: 'x', _score: 1, text}], schema, layout)).split('\n')
+  expect(lines.join('').replaceAll(' ', '')).toBe(text.replaceAll(' ', ''))
+  expect(lines.filter(({length}) => length > 44)).toEqual([`    ${address}`])
+})

@@ -1,5 +1,5 @@
 /** Formats a help page: sections with headers, and lists of names with their meanings, wrapped to the width of the terminal. */
-import {textWidths, type WidthOf} from '../output/text-width.js'
+import {textWidths, type WidthOf, wrapped} from '../output/text-width.js'
 
 /** A name and its meaning. */
 export interface HelpEntry {
@@ -29,12 +29,6 @@ const indent = '  '
 const gap = '  '
 /** If there is less room than this beside the names of a list, the meanings are placed below the names. */
 const besideMin = 24
-
-/**
- * A word with the spaces before it. Lines may break between alternatives (`a|b`), and between any two Chinese characters except
- * before closing and after opening punctuation.
- */
-const word = / *[（“《]*(?:\p{Script=Han}|[^\s|\p{Script=Han}（“《]+\|?|\|)[，。：；、）”》？！]*/gu
 
 export async function pageText(sections: readonly Section[], format: PageFormat): Promise<string> {
   const widthOf = await textWidths(sections.flatMap(({header = '', body}) => [header, ...textsOf(body)]))
@@ -81,20 +75,4 @@ function stackedLines(entries: readonly HelpEntry[], format: PageFormat, widthOf
 function label({name, value}: HelpEntry, {colors}: PageFormat): string {
   if (value === undefined) return name
   return `${name}=${colors ? `\u001B[4m${value}\u001B[24m` : value}`
-}
-
-/** Breaks a text into lines of at most `width` columns. */
-function wrapped(text: string, width: number, widthOf: WidthOf): string[] {
-  return text.split('\n').flatMap((paragraph) => {
-    const lines: string[] = []
-    // a word that is too long for one line continues on the next
-    const words = (paragraph.match(word) ?? []).flatMap((each) => (widthOf(each.trim()) > width ? [...each] : [each]))
-    for (const each of words) {
-      const line = lines.pop()
-      if (line === undefined) lines.push(each.trimStart())
-      else if (widthOf(line + each) <= width) lines.push(line + each)
-      else lines.push(line, each.trimStart())
-    }
-    return lines.length === 0 ? [''] : lines
-  })
 }

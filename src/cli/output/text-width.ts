@@ -36,3 +36,24 @@ export function fitted(text: string, width: number, widthOf: WidthOf): string {
   }
   return `${kept}…`
 }
+
+/**
+ * A word with the spaces before it. Lines may break between alternatives (`a|b`), and between any two Chinese characters except
+ * before closing and after opening punctuation.
+ */
+const word = / *[（“《]*(?:\p{Script=Han}|[^\s|\p{Script=Han}（“《]+\|?|[^ ])[，。：；、）”》？！]*/gu
+
+/** Breaks a text into lines of at most `width` columns. A longer word continues on the next line, unless `keepsWords`. */
+export function wrapped(text: string, width: number, widthOf: WidthOf, {keepsWords = false} = {}): string[] {
+  const parts = (each: string) => (keepsWords || widthOf(each.trim()) <= width ? [each] : [...each])
+  return text.split('\n').flatMap((paragraph) => {
+    const lines: string[] = []
+    for (const each of paragraph.match(word)?.flatMap(parts) ?? []) {
+      const line = lines.pop()
+      if (line === undefined) lines.push(each.trimStart())
+      else if (widthOf(line + each) <= width) lines.push(line + each)
+      else lines.push(line, each.trimStart())
+    }
+    return lines.length === 0 ? [''] : lines
+  })
+}

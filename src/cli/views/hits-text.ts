@@ -4,7 +4,7 @@ import type {DocumentSchema} from '../../admin/topics/documents/document-schema.
 import type {DocumentRecord} from '../../admin/topics/documents/read-documents.js'
 import {isObject} from '../../entity/json.js'
 import {cellText, inert} from '../output/render.js'
-import {textWidths, type WidthOf} from '../output/text-width.js'
+import {textWidths, wrapped} from '../output/text-width.js'
 
 export interface HitsLayout {
   readonly colors: boolean
@@ -39,6 +39,8 @@ export async function hitsText(
     .map(({name}) => name)
   const widthOf = await textWidths(hits.flatMap((hit) => Object.values(hit).map((value) => cellText(value, ''))))
   const width = Math.min(widthMax, layout.width ?? widthMax) - indent.length
+  const shownWidth = (text: string) => widthOf(stripVTControlCharacters(text))
+  const linesOf = (text: string) => wrapped(text, width, shownWidth, {keepsWords: true})
   const styled = (code: number, text: string) => (colors ? `\x1b[${code}m${text}\x1b[0m` : text)
   const blocks = hits.map(({_id: id, _score: score, _matches: matches, ...all}, at) => {
     const {source, line, heading, ...others} = all
@@ -66,7 +68,7 @@ export async function hitsText(
       isChunk ? cellText(heading, '') : '',
       styled(2, `(${Number(Number(score).toPrecision(3))})`),
     ]
-    const lines = [...paragraphs, labelled.join(', ')].flatMap((text) => wrapped(text, width, widthOf))
+    const lines = [...paragraphs, labelled.join(', ')].flatMap((text) => (text === '' ? [] : linesOf(text)))
     return [
       `${`${at + 1}.`.padEnd(indent.length - 1)} ${title.filter((part) => part !== '').join('  ')}\n`,
       ...lines.map((text) => `${indent}${text}\n`),
@@ -101,20 +103,4 @@ function passage(text: string, matches: readonly Match[], length: number | null,
     done = to
   }
   return `${shown}${part(done, end)}${end < characters.length ? ' …' : ''}`
-}
-
-/** Breaks at spaces, and after Chinese characters. */
-function wrapped(text: string, width: number, widthOf: WidthOf): string[] {
-  const lines: string[] = []
-  let used = Number.POSITIVE_INFINITY
-  for (const word of text === '' ? [] : text.split(/(?<=[ \p{sc=Han}])(?![，。、；：！？）])/u)) {
-    const more = widthOf(stripVTControlCharacters(word))
-    if (used + more > width) {
-      lines.push('')
-      used = 0
-    }
-    lines[lines.length - 1] += word
-    used += more
-  }
-  return lines.map((line) => line.trimEnd())
 }
