@@ -18,16 +18,16 @@ export const backupsChinese = {
   'to see what is there: vearchctl backup list --from …': '查看已有的备份：vearchctl backup list --from …',
   'the {} of {}/{} has failed: {}': '{1}/{2} 的 {0} 失败：{3}',
   'start more servers, or restore fewer replicas: --replicas 1': '请启动更多服务器，或恢复较少的副本：--replicas 1',
-  'vearchctl backup verify --from … tells which versions are whole; name one with --backup-version':
-    'vearchctl backup verify --from … 会指出哪些版本是完整的；请用 --backup-version 指定一个',
+  'vearchctl backup verify --from {} tells which versions are whole; name one with --backup-version':
+    'vearchctl backup verify --from {0} 会指出哪些版本是完整的；请用 --backup-version 指定一个',
   'this command has stopped, but the {} of {}/{} goes on in the cluster':
     '本命令已停止，但 {1}/{2} 的 {0} 仍在集群中继续',
   'waiting, because {}': '正在等待，因为 {0}',
   'stopped waiting: {}': '已停止等待：{0}',
   'nothing was begun for this space; vearchctl tasks list shows what runs, and tasks cancel ends it':
     '没有对该空间开始任何操作；vearchctl tasks list 显示正在运行的任务，tasks cancel 可以结束它',
-  'to remove what it has stored: vearchctl backup delete {} --from …':
-    '删除它已存储的内容：vearchctl backup delete {0} --from …',
+  'to remove what it has stored: vearchctl backup delete {} --from {}':
+    '删除它已存储的内容：vearchctl backup delete {0} --from {1}',
   'the master has stopped, so the restore begins again; the first attempt may leave copies in quarantine, which vearchctl partitions quarantine clear shows and deletes':
     'master 已停止，恢复将重新开始；上一次尝试可能在隔离区留下副本，可用 vearchctl partitions quarantine clear 查看并删除',
   'make room on that server or add servers, or restore fewer replicas: --replicas 1':

@@ -49,6 +49,11 @@ function hold(pattern: RegExp) {
   return held
 }
 
+const command = (words: string, ...rest: string[]) =>
+  runJson([...words.split(' '), ...rest, '--conf', cluster.conf], {
+    environment: {AWS_ACCESS_KEY_ID: s3.storage.accessKey, AWS_SECRET_ACCESS_KEY: s3.storage.secretKey},
+  })
+
 describe('a backup', () => {
   test('is restored under another name with the same documents on every replica, and can be written to', async () => {
     const begun = await beginBackup(cluster, 'items', s3.storage)
@@ -162,8 +167,10 @@ describe('a storage that misbehaves', () => {
     await until('the backup waits', async () => (await reason()).includes('an interrupted deletion'))
     expect(s3.requests.slice(from).filter((request) => request.includes('/blocks/'))).toEqual([])
     deleting.release()
-    const command = (await reason()).replace(/.*: vearchctl /, '').split(' ')
-    const released = await runJson([...command, '--yes', '--conf', cluster.conf])
+    const to = ['--to', 's3://backups', '--endpoint', `http://${s3.storage.endpoint}`, '--region', s3.storage.region]
+    const behind = await command('backup create db/items --timeout 3s', ...to)
+    expect(behind.body.error?.message).toContain(await reason())
+    const released = await command((await reason()).replace(/.*: vearchctl /, ''), '--yes')
     expect(released.code).toBe(0)
     expect(await backupEnd(cluster, 'items', {backup_id: 0, version_id: 'after'})).toMatchObject(completed)
   })
@@ -306,10 +313,6 @@ describe('a request is refused', () => {
 })
 
 describe('vearchctl backup', () => {
-  const command = (words: string, ...rest: string[]) =>
-    runJson([...words.split(' '), ...rest, '--conf', cluster.conf], {
-      environment: {AWS_ACCESS_KEY_ID: s3.storage.accessKey, AWS_SECRET_ACCESS_KEY: s3.storage.secretKey},
-    })
   const storage = () => [
     's3://backups/tool',
     '--endpoint',

@@ -232,8 +232,9 @@ function stillRunning(kind: BackupTaskKind, task: BackupTask): CodedError {
   const {db_name: db, space_name: space, version_id: version, completed_tasks: done, total_tasks: total} = task
   const what = kind === 'backup' && scheduledVersion.test(version) ? 'scheduled backup' : kind
   const state = `a ${what} of db:[${db}] space:[${space}] is running: version ${version}, ${done} of ${total} tasks are done`
+  const wait = task.waits_for ? `, and it waits: ${task.waits_for}` : ''
   const advice = `try again when vearchctl tasks list no longer shows it, or end it with vearchctl tasks cancel ${kind}:${db}/${space}`
-  return paramError(`${state}; ${advice}`, {retryable: true})
+  return paramError(`${state}${wait}; ${advice}`, {retryable: true})
 }
 
 function beingRemoved(db: string, space: string): CodedError {

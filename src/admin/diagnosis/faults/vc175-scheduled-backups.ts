@@ -34,11 +34,13 @@ export const vc175 = doctorCheck({
       const name = `${state.db_name}/${state.space_name}`
       const [fault] = scheduleFaults(state, takenAtMs / 1_000)
       if (fault === undefined) continue
+      // A backup that is late without a failure is usually still running, and its task says what it waits for.
+      const next = fault === 'old' ? 'vearchctl tasks list' : `vearchctl backup schedule ${name}`
       yield {
         subject: ofSpace(name),
         message: messages[fault](),
         evidence: [recordEvidence(record, {place: state.place, newest: newest?.version_id ?? null})],
-        next: fault === 'lost' ? `vearchctl backup list ${name} --from STORAGE` : `vearchctl backup schedule ${name}`,
+        next: fault === 'lost' ? `vearchctl backup list ${name} --from STORAGE` : next,
       }
     }
   },

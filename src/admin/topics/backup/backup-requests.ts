@@ -142,17 +142,13 @@ export async function carryOutTask(
     if (row.status === 'completed') {
       if (typeof log_until === 'number') return {...row, logUntil: secondText(log_until)}
       if (!(await session.isVearch())) return row
-      const name = {
-        cluster: String(body.source_cluster_name ?? (await session.cluster())),
-        db,
-        space,
-        version: row.version,
-      }
+      const cluster = String(body.source_cluster_name ?? (await session.cluster()))
+      const name = {cluster, db, space, version: row.version}
       return session.withoutDefaultTimeout(() => confirmedTask(session, {row, store: storage.store, name}, onProgress))
     }
     if (!isInterrupted || retries === retriesMax) {
-      const hint = sentence`to remove what it has stored: vearchctl backup delete ${`${db}/${space} ${version}`} --from …`
-      const options = task === 'restore' ? restoreRemedy(error) : {hint}
+      const hint = sentence`to remove what it has stored: vearchctl backup delete ${`${db}/${space} ${version}`} --from ${storage.words}`
+      const options = task === 'restore' ? restoreRemedy(error, storage) : {hint}
       throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, options)
     }
     body = {...body, version_id: version}
@@ -162,14 +158,14 @@ export async function carryOutTask(
 
 const beginsAgain = sentence`the master has stopped, so the restore begins again; the first attempt may leave copies in quarantine, which vearchctl partitions quarantine clear shows and deletes`
 
-function restoreRemedy(error: string) {
+function restoreRemedy(error: string, {words}: NamedStorage) {
   if (error.startsWith('partition_resource_exhausted'))
     return {hint: sentence`make room on that server or add servers, or restore fewer replicas: --replicas 1`}
   if (error.startsWith('master_ps_not_enough_select'))
     return {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`}
   if (error.includes('data_corrupt') && error.includes('/_log/'))
     return {hint: sentence`the shipped log is damaged: choose an earlier --at, or leave it out`}
-  const hint = sentence`vearchctl backup verify --from … tells which versions are whole; name one with --backup-version`
+  const hint = sentence`vearchctl backup verify --from ${words} tells which versions are whole; name one with --backup-version`
   return error.includes('data_corrupt') ? {hint} : {}
 }
 
@@ -189,7 +185,7 @@ async function whenFree<T>(
     const {detail, errorName} = toCodedError(refusal)
     const isUndoing = isRepeated && errorName === 'SPACE_EXIST' && waitedMs < undoneWithinMs
     if (!isUndoing && !busyWithBackup.test(detail)) throw refusal
-    const reason = detail.replace(/^\w+:|;.*/gs, '').replace(/:\[(.*?)\]/g, ' $1')
+    const reason = detail.replace(/^\w+:|; try again.*/gs, '').replace(/:\[(.*?)\]/g, ' $1')
     if (reason !== told) tell(sentence`waiting, because ${reason}`)
     told = reason
     const pauseMs = Math.min(pollMs + waitedMs / 4, busyPauseMsMax)

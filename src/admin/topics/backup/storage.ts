@@ -10,6 +10,7 @@ import {credentialsInText, credentialsInVariables} from '../../../backup/s3-cred
 import {isPlainPath, parseEndpoint, regionOf, storageAddress} from '../../../backup/storage-address.js'
 import type {BackupStorage} from '../../../entity/backup.js'
 import {sentence} from '../../../entity/sentence.js'
+import {shellWord} from '../../../entity/shell-word.js'
 import type {Env} from '../../../env/env.js'
 import {misuse} from '../../../errors/coded-error.js'
 import {readText} from '../../session/text-file.js'
@@ -31,6 +32,8 @@ export interface NamedStorage {
   readonly body: object
   /** For the journal; it has no credentials. */
   readonly address: string
+  /** What follows `--from` in a command that names it again. */
+  readonly words: string
   /** Whether it is a bucket without a prefix, the only storage that Vearch knows. */
   readonly isPlainBucket: boolean
   /** For reading it from here. */
@@ -45,11 +48,13 @@ export async function namedStorage(
   variables: StorageVariables,
 ): Promise<NamedStorage> {
   const storage = await storageAt(place, flags, env, variables)
-  const isPlainBucket = storage.kind === 's3' && storage.prefix === ''
+  const given = (['endpoint', 'region', 'credentials'] as const).filter((name) => flags[name])
+  const words = [place, ...given.map((name) => `--${name}=${flags[name]}`)].map(shellWord).join(' ')
   return {
     body: storageBody(storage),
     address: storageAddress(storage),
-    isPlainBucket,
+    words: flags['virtual-hosted'] ? `${words} --virtual-hosted` : words,
+    isPlainBucket: storage.kind === 's3' && storage.prefix === '',
     store: openObjectStore(storage, env),
   }
 }
