@@ -54,7 +54,12 @@ export async function removeBackup(store: ObjectStore, name: BackupName, lock: R
     const own = await store.keys(versionPrefix(name))
     const record = recordKey(name)
     const hasRecord = (await store.read(record)) !== null || own.includes(record)
-    if (!hasRecord && own.length === 0) return 0
+    if (!hasRecord && own.length === 0) {
+      await lock.assertHeld()
+      // An empty folder is listed as a version, which a schedule would try to delete after every backup.
+      await store.removeEmpty?.(versionPrefix(name))
+      return 0
+    }
     const {versions, used, unreadable} = await otherBackups(store, name, {lock, hasRecord})
     // Of two damaged backups, one must be the first to go.
     if (unreadable !== null && hasRecord && !isError(await blocksOrDamage(store, name), 'DATA_CORRUPT'))
@@ -81,6 +86,7 @@ export async function removeBackup(store: ObjectStore, name: BackupName, lock: R
     state = `backup ${name.version} is deleted`
     await lock.assertHeld()
     await writeIndex(store, name, versions)
+    await store.removeEmpty?.(versionPrefix(name))
     return Number(hasRecord) + marks.length + unused.length + rest.length
   } catch (thrown) {
     const {errorName, detail, retryable} = toCodedError(thrown)
@@ -118,7 +124,7 @@ async function otherBackups(
       continue
     }
     const blocks = await blocksOrDamage(store, other)
-    // A directory keeps the empty folder of a version that was removed.
+    // A directory may still have the empty folder of a version that was removed.
     if (blocks !== null || inKeys.includes(version)) versions.push(version)
     if (blocks instanceof CodedError) unreadable ??= unknownBlocks(version, blocks)
     else for (const block of blocks ?? []) used.add(block)

@@ -78,6 +78,10 @@ export class DirectoryStore implements ObjectStore {
     })
   }
 
+  async removeEmpty(prefix: string): Promise<void> {
+    if ((await this.keys(prefix)).length === 0) await this.remove(prefix.slice(0, -1))
+  }
+
   #path(key: string): string {
     return join(this.place, key)
   }

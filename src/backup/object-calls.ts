@@ -28,4 +28,6 @@ export interface ObjectStore {
   names(prefix: string, signal?: AbortSignal): Promise<string[]>
   /** Succeeds if there is no such object. */
   remove(key: string, signal?: AbortSignal): Promise<void>
+  /** For a storage with folders, whose `names` include the empty ones. Does nothing if an object is below `prefix`. */
+  removeEmpty?(prefix: string): Promise<void>
 }

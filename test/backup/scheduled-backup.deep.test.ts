@@ -12,6 +12,7 @@ import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, expect, test} from 'vitest'
 import {readLogIndex, secondText} from '../../src/backup/log/log-index.js'
 import {openObjectStore} from '../../src/backup/object-store.js'
+import {wordsOfCommand} from '../../src/entity/shell-word.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemEnv} from '../../src/env/system-env.js'
 import {TestCluster} from '../harness/cluster.js'
@@ -249,6 +250,7 @@ test('expired backups go, and so does their log unless a restore runs; other bac
     300,
   )
   expect(await chunks()).toEqual(expect.arrayContaining(oldChunks))
+  expect(old.filter((version) => existsSync(join(log, '..', `${version}`)))).toEqual([])
   await etcd.delete().key('/test/vearchctl/tasks/restore/db/slow')
   etcd.close()
   const runs = async () => (await readdir(log, {recursive: true})).flatMap((key) => /^(\d+)\/.*-/.exec(key)?.[1] ?? [])
@@ -278,6 +280,24 @@ test('an interrupted command says that its backup goes on', async () => {
   )
   // It would keep other partitions of its servers from being backed up.
   expect((await cli('tasks', 'cancel', 'backup:db/golden')).code).toBe(0)
+})
+
+test('the hint after a failed backup removes its files, and the folder that an earlier deletion has left goes too', async () => {
+  const place = join(home, 'with space')
+  const {body} = await runJson(['backup', 'create', 'db/golden', '--to', place, '--rate=1', '--conf', cluster.conf], {
+    onStart: async () => {
+      await until('the backup has begun', () => existsSync(join(place, 'test', 'backup', 'db', 'golden')))
+      await cli('tasks', 'cancel', 'backup:db/golden')
+    },
+  })
+  const words = wordsOfCommand(`${body.error?.hint}`.replace(/.*?: vearchctl /, ''))
+  expect(words).toEqual(['backup', 'delete', 'db/golden', expect.any(String), '--from', place])
+  expect((await cli(...words)).code).toBe(0)
+  const folder = join(place, 'test', 'backup', 'db', 'golden', `${words[3]}`)
+  expect(existsSync(folder)).toBe(false)
+  await mkdir(folder)
+  await cli(...words)
+  expect(existsSync(folder)).toBe(false)
 })
 
 test('a backup that meets a scheduled one waits for it, and a schedule that meets a backup has not failed', async () => {
