@@ -14,7 +14,7 @@ import {sentence} from '../../src/entity/sentence.js'
 export default class PartitionsDisk extends BaseCommand<typeof PartitionsDisk> {
   static override summary = 'List the partition data on each server, and whether the metadata knows it.'
   static override description =
-    `Asks the servers. --data-dir reads data directories on this machine instead, whether the server is running or not. VERDICT doomed: a Vearch server deletes the data at its next start. orphan: no record mentions the partition. extra: no space lists the replica. quarantine: nothing uses the data any more. DATA: the engine. RAFT: entries in the log; a stopped server has one log for all its partitions, on a line without ID. QUARANTINE: copies that are no longer used, see vearchctl partitions quarantine.
+    `Asks the servers. --data-dir reads data directories on this machine instead, whether the server is running or not. VERDICT doomed: a Vearch server deletes the data at its next start. orphan: no record mentions the partition. extra: no space lists the replica. quarantine: the data is set aside; that of a deleted space is needed for space undelete, and goes with space purge. DATA: the engine. RAFT: entries in the log; a stopped server has one log for all its partitions, on a line without ID. QUARANTINE: copies that are no longer used, see vearchctl partitions quarantine.
 
 --verify checks the files of a stopped server against their checksums (log records, checkpoints and small files), in the directories of --conf or --data-dir. It changes nothing and asks no server. The most recent engine files have no checksums. STATE torn: an unacknowledged write, which the next start removes. Exit code 11 if a file is damaged.`
   static override examples = [

@@ -35,7 +35,7 @@ export async function removeReplica(
     await lifecycle.quarantine('it was to be deleted, but its files do not say which space it belongs to')
   else if (!(await isMeant(owner))) throw ownedByAnother('PARTITION_EXIST', id, owner)
   else if (isUnused && (await mayHaveDocuments(host, lifecycle)))
-    await lifecycle.quarantine(`it has documents, but the metadata says that space ${owner.name} never used it`)
+    await lifecycle.quarantine(`it has documents, but space ${owner.name} never used it, as after a failed restore`)
   else await lifecycle.remove()
 }
 

@@ -18,7 +18,7 @@ export interface DiskUsageLine extends Omit<DiskLine, 'partition' | 'verdict'> {
   /** Null if the server does not tell. */
   readonly checkpointBytes: number | null
   readonly quarantinedBytes: number | null
-  /** `quarantine`: nothing uses the data any more. */
+  /** `quarantine`: no replica uses the data; that of a deleted space may still be undeleted. */
   readonly verdict: DiskLine['verdict'] | 'quarantine'
 }
 
