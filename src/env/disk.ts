@@ -176,9 +176,9 @@ async function syncTree(directory: string): Promise<void> {
   await syncPath(directory)
 }
 
-/** A path that leads through a file counts as missing. */
+/** A path that leads through a file counts as missing, and so does a file in /proc whose process ends meanwhile (ESRCH). */
 export function nullIfMissing(thrown: unknown): null {
-  if (['ENOENT', 'ENOTDIR'].includes((thrown as NodeJS.ErrnoException).code ?? '')) return null
+  if (['ENOENT', 'ENOTDIR', 'ESRCH'].includes((thrown as NodeJS.ErrnoException).code ?? '')) return null
   throw thrown
 }
 

@@ -1,4 +1,6 @@
-import {mkdir, mkdtemp, rm, rmdir, writeFile} from 'node:fs/promises'
+import {spawn} from 'node:child_process'
+import {once} from 'node:events'
+import {mkdir, mkdtemp, open, rm, rmdir, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {expect, onTestFinished, test} from 'vitest'
@@ -16,4 +18,13 @@ test('a folder that is removed during a listing does not hide the other files', 
     expect(found).toEqual(kept)
   }
   expect(await systemDisk.files(join(directory, 'old'))).toEqual([])
+})
+
+test.runIf(process.platform === 'linux')('a file of a process that ends after the open is missing', async () => {
+  const child = spawn('sleep', ['60'])
+  const file = await open(`/proc/${child.pid}/stat`)
+  onTestFinished(() => file.close())
+  child.kill()
+  await once(child, 'exit')
+  expect(await systemDisk.readFile(`/proc/self/fd/${file.fd}`)).toBeNull()
 })
