@@ -196,11 +196,7 @@ export class Scatter {
       if (!record.leader_name) return undefined
       return this.parts.replicas.forWrite(record).find(({name}) => !refused.has(name))
     }
-    const timeoutMs = this.#deadlineMs(context)
-    const found = await waitForView({view: this.parts.view, clock: this.parts.env.clock}, find, {
-      timeoutMs,
-      signal: context.stop,
-    })
+    const found = await this.#waitFor(find, this.#deadlineMs(context), context)
     if (found === undefined) throw noLeader(partition)
     return found
   }
@@ -216,13 +212,12 @@ export class Scatter {
     error: CodedError,
     context: RequestContext,
   ): Promise<void> {
-    const {view, env, replicas} = this.parts
     const before = this.#partition(space, partition)
-    if (replicas.forWrite(before).some(({name}) => !refused.has(name))) return
+    if (this.parts.replicas.forWrite(before).some(({name}) => !refused.has(name))) return
     if (this.#deadlineMs(context) <= retryAfterMs) throw error
     refused.clear()
     const changed = () => (this.#partition(space, partition) === before ? undefined : true)
-    await waitForView({view, clock: env.clock}, changed, {timeoutMs: retryAfterMs, signal: context.stop})
+    await this.#waitFor(changed, retryAfterMs, context)
   }
 
   async #awaitServers(
@@ -234,13 +229,16 @@ export class Scatter {
       const servers = find()
       return servers.length > 0 ? servers : undefined
     }
-    const {view, env} = this.parts
+    const {clock} = this.parts.env
     const timeoutMs = Math.min(serverAppearsMs, this.#deadlineMs(context))
-    const {clock} = env
     const isAbsent = clock.nowMs() - (this.#absentAtMs.get(partition) ?? -Infinity) < staysAbsentMs
-    const found = isAbsent ? undefined : await waitForView({view, clock}, some, {timeoutMs, signal: context.stop})
+    const found = isAbsent ? undefined : await this.#waitFor(some, timeoutMs, context)
     if (found === undefined) this.#absentAtMs.set(partition, clock.nowMs())
     return found ?? []
+  }
+
+  #waitFor<T>(find: () => T | undefined, timeoutMs: number, context: RequestContext): Promise<T | undefined> {
+    return waitForView({view: this.parts.view, clock: this.parts.env.clock}, find, {timeoutMs, signal: context.stop})
   }
 
   async #ask<M extends PsMethod>(
