@@ -8,8 +8,8 @@
  * For a confined role, the spaces and aliases of others do not exist.
  *
  * The view may lag behind the store. A name that it does not know, or whose space is being created, is therefore looked up
- * again after the view has reached the store's current revision. So a space that was created before the request is always
- * found.
+ * again after the view has caught up with the store. So a space that was created before the request is never reported as
+ * missing.
  */
 import {outOfScope, type Scope} from '../entity/account.js'
 import {standsFor} from '../entity/alias.js'
@@ -21,8 +21,10 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
 import {Refusal} from './refusal.js'
 
-/** The view normally has the revision already. If the watch is slow, the request does not wait longer than this. */
+/** For each call to the store, and for the view to reach the store's revision, which it normally has already. */
 const catchUpMs = 500
+/** For a view that is known to lack records. A watch pauses for up to 1.5 s before it reconnects. */
+const lateWatchMs = 3_000
 
 export interface SpaceNames {
   readonly dbName: string
@@ -46,7 +48,10 @@ export class SpaceLookup {
     return found
   }
 
-  /** Throws PARAM_ERROR if the space is being created or, with Vearch's text, if it or its database does not exist. */
+  /**
+   * Throws PARAM_ERROR if the space is being created or, with Vearch's text, if it or its database does not exist;
+   * SERVICE_UNAVAILABLE if the view lacks it and cannot catch up.
+   */
   async find(names: SpaceNames, context: RequestContext): Promise<Space> {
     return this.known(names, context) ?? this.current(names, context)
   }
@@ -54,19 +59,18 @@ export class SpaceLookup {
   /** As `find`, after the view has caught up with the store. */
   async current(names: SpaceNames, context: RequestContext): Promise<Space> {
     const {account} = context
-    await catchUp(this.view, this.clock, context.signal)
+    const {dbName, spaceName} = names
+    const isCurrent = await catchUp(this.view, this.clock, context.signal)
     const found = this.#lookup(names, account?.scope ?? null)
-    if (typeof found === 'string') {
-      if (account?.scope?.has(names.dbName, names.spaceName) === false) {
-        throw new Refusal(
-          'denied',
-          new CodedError('AUTHENTICATION_FAILED', outOfScope(account, names.dbName, names.spaceName)),
-        )
-      }
-      throw paramError(`db:[${names.dbName}] space:[${names.spaceName}] err:[${found}]`)
+    if (typeof found === 'string' && account?.scope?.has(dbName, spaceName) === false)
+      throw new Refusal('denied', new CodedError('AUTHENTICATION_FAILED', outOfScope(account, dbName, spaceName)))
+    if (!isCurrent && (typeof found === 'string' || isBeingCreated(found))) {
+      const detail = `this router cannot read the current metadata, and does not know db:[${dbName}] space:[${spaceName}]`
+      throw new CodedError('SERVICE_UNAVAILABLE', detail, {retryable: true})
     }
+    if (typeof found === 'string') throw paramError(`db:[${dbName}] space:[${spaceName}] err:[${found}]`)
     // If its creation fails, the space is removed with everything in it.
-    if (isBeingCreated(found)) throw paramError(`space:[${names.spaceName}] is being created`, {retryable: true})
+    if (isBeingCreated(found)) throw paramError(`space:[${spaceName}] is being created`, {retryable: true})
     context.notes?.concerns(found)
     return found
   }
@@ -97,15 +101,24 @@ export class SpaceLookup {
 }
 
 /**
- * Waits until the view has everything that the store had at the time of the call, but no longer than `catchUpMs`. If the
- * store cannot be reached, the view stays as it is. Rejects only with the reason of `signal`.
+ * Waits until the view has everything that the store had at the time of the call; after `catchUpMs`, only for new or
+ * changed spaces, aliases, users and roles. Returns false if the store cannot be reached or these do not arrive. Rejects
+ * only with the reason of `signal`.
  */
-export async function catchUp(view: LiveView, clock: Clock, signal?: AbortSignal): Promise<void> {
-  await withTimeout({clock, signal}, catchUpMs, async (either) => {
-    const {revision} = await view.store.transact(
-      {then: [{type: 'get', key: view.keys.sequence('space')}]},
-      {signal: either, timeoutMs: catchUpMs},
-    )
-    await view.whenAtLeast(revision, either)
-  }).catch(() => signal?.throwIfAborted())
+export async function catchUp(view: LiveView, clock: Clock, signal?: AbortSignal): Promise<boolean> {
+  const {store, keys} = view
+  const isCurrent = await withTimeout({clock, signal}, lateWatchMs, async (either) => {
+    const call = {signal: either, timeoutMs: catchUpMs}
+    const {revision} = await store.transact({then: [{type: 'get', key: keys.sequence('space')}]}, call)
+    await withTimeout({clock, signal: either}, catchUpMs, (soon) => view.whenAtLeast(revision, soon)).catch(() => {})
+    if (view.revision >= revision) return true
+    // The revision may be that of another cluster's key in the same etcd, which the watch never brings.
+    for (const prefix of [keys.spacePrefix, keys.aliasPrefix, keys.userPrefix, keys.rolePrefix]) {
+      const {kvs} = await store.range(prefix, {...call, keysOnly: true})
+      for (const {modRevision} of kvs) await view.whenAtLeast(modRevision, either)
+    }
+    return true
+  }).catch(() => false)
+  if (!isCurrent) signal?.throwIfAborted()
+  return isCurrent
 }

@@ -6,8 +6,8 @@ import {catchUp} from './space-lookup.js'
 
 /** Users and roles from the view. A name that it does not know is looked up again after the view has caught up. */
 export class ViewAccounts {
-  #catchingUp: Promise<void> = Promise.resolve()
-  #next: Promise<void> | null = null
+  #catchingUp: Promise<unknown> = Promise.resolve()
+  #next: Promise<unknown> | null = null
 
   constructor(
     readonly view: LiveView,
@@ -28,14 +28,12 @@ export class ViewAccounts {
   }
 
   async #find<T>(lookup: () => T | undefined): Promise<T | null> {
-    const known = lookup()
-    if (known !== undefined) return known
-    await this.catchUp()
+    if (lookup() === undefined) await this.catchUp()
     return lookup() ?? null
   }
 
   /** Anybody can cause this, so all who come during one read of the metadata share the next one. */
-  catchUp(): Promise<void> {
+  catchUp(): Promise<unknown> {
     this.#next ??= this.#catchingUp.then(() => {
       this.#next = null
       this.#catchingUp = catchUp(this.view, this.clock)
