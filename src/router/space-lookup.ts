@@ -19,6 +19,7 @@ import type {Clock} from '../env/clock.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
 import {CodedError, paramError} from '../errors/coded-error.js'
 import type {LiveView} from '../meta/live-view.js'
+import {waitForView} from '../meta/view-wait.js'
 import {Refusal} from './refusal.js'
 
 /** For each call to the store, and for the view to reach the store's revision, which it normally has already. */
@@ -101,18 +102,17 @@ export class SpaceLookup {
 }
 
 /**
- * Waits until the view has everything that the store had at the time of the call; after `catchUpMs`, only for new or
- * changed spaces, aliases, users and roles. Returns false if the store cannot be reached or these do not arrive. Rejects
- * only with the reason of `signal`.
+ * Waits until the view has reached the store's current revision. If that takes longer than `catchUpMs`, it is enough that
+ * the view has the store's spaces, aliases, users and roles; a deletion may then still be missing. Returns false if the
+ * store cannot be reached or `lateWatchMs` have passed. Rejects only with the reason of `signal`.
  */
 export async function catchUp(view: LiveView, clock: Clock, signal?: AbortSignal): Promise<boolean> {
   const {store, keys} = view
   const isCurrent = await withTimeout({clock, signal}, lateWatchMs, async (either) => {
     const call = {signal: either, timeoutMs: catchUpMs}
     const {revision} = await store.transact({then: [{type: 'get', key: keys.sequence('space')}]}, call)
-    await withTimeout({clock, signal: either}, catchUpMs, (soon) => view.whenAtLeast(revision, soon)).catch(() => {})
-    if (view.revision >= revision) return true
-    // The revision may be that of another cluster's key in the same etcd, which the watch never brings.
+    if (await waitForView({view, clock}, () => (view.revision >= revision ? true : undefined), call)) return true
+    // The view may never reach that revision: it also counts the writes of other clusters in the same etcd.
     for (const prefix of [keys.spacePrefix, keys.aliasPrefix, keys.userPrefix, keys.rolePrefix]) {
       const {kvs} = await store.range(prefix, {...call, keysOnly: true})
       for (const {modRevision} of kvs) await view.whenAtLeast(modRevision, either)

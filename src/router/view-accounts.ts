@@ -28,8 +28,7 @@ export class ViewAccounts {
   }
 
   async #find<T>(lookup: () => T | undefined): Promise<T | null> {
-    if (lookup() === undefined) await this.catchUp()
-    return lookup() ?? null
+    return lookup() ?? this.catchUp().then(() => lookup() ?? null)
   }
 
   /** Anybody can cause this, so all who come during one read of the metadata share the next one. */
