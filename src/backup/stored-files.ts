@@ -1,9 +1,10 @@
 /** Stores the files of a directory as blocks, and writes them back. Neither holds more than a few blocks in memory. */
 import {Buffer} from 'node:buffer'
-import {dirname, join, normalize} from 'node:path'
+import {dirname, join} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {StoredFile} from '../entity/backup.js'
 import {type Disk, withFile} from '../env/disk.js'
+import {inside} from '../env/files/inside.js'
 import {RunningTasks} from '../env/tasks/running-tasks.js'
 import {dataCorrupt} from '../errors/coded-error.js'
 import type {BlockStore, BlockWrite} from './block-store.js'
@@ -63,7 +64,7 @@ export async function writeFiles(
 ): Promise<void> {
   await InFlight.during(async (inFlight) => {
     for (const {path, blocks: stored} of files) {
-      const target = inside(directory, path)
+      const target = inside(directory, path, dataCorrupt)
       await disk.makeDirectory(dirname(target))
       await (await disk.open(target, {create: true})).close()
       for (const [at, sha256] of stored.entries()) {
@@ -76,13 +77,6 @@ export async function writeFiles(
       }
     }
   })
-}
-
-/** A record of a backup may only name files below the directory. */
-function inside(directory: string, path: string): string {
-  const normal = normalize(path)
-  if (!normal.startsWith('..') && !normal.startsWith('/')) return join(directory, normal)
-  throw dataCorrupt(`${path} is outside the directory of the partition`)
 }
 
 /** Runs a few tasks at the same time, and remembers the first failure. */

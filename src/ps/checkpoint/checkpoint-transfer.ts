@@ -13,8 +13,9 @@ import type {PartitionId} from '../../entity/ids.js'
 import {type Disk, readBytesAt, withFile} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
 import {type FileSummary, fileSummary} from '../../env/files/file-summary.js'
+import {inside} from '../../env/files/inside.js'
 import type {NodePlace} from '../../env/net/introduction.js'
-import {CodedError, paramError} from '../../errors/coded-error.js'
+import {CodedError} from '../../errors/coded-error.js'
 import type {PsCaller, PsResponse} from '../../rpc/ps-api.js'
 import {type Checkpoints, engineDirectoryOf} from './checkpoints.js'
 import type {TokenBucket} from './token-bucket.js'
@@ -177,11 +178,4 @@ async function fetchFile(
 
 function slowPieceBytes({bytesPerSecond}: TokenBucket): number {
   return Math.min(pieceBytes, Math.max(slowPieceBytesMin, Math.floor(bytesPerSecond / 4)))
-}
-
-/** Returns the path inside the directory; a peer may only name paths below the checkpoint. */
-function inside(directory: string, path: string): string {
-  const normal = normalize(path)
-  if (normal.startsWith('..') || normal.startsWith('/')) throw paramError(`${path} is outside the checkpoint`)
-  return join(directory, normal)
 }
