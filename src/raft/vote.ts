@@ -3,6 +3,7 @@
  * place.
  */
 import type {NodeId} from '../entity/ids.js'
+import type {VoteRequest} from './message.js'
 
 export interface Voter {
   readonly term: number
@@ -12,13 +13,7 @@ export interface Voter {
   readonly lastTerm: number
 }
 
-export interface Ballot {
-  readonly type: 'vote' | 'pre-vote'
-  readonly from: NodeId
-  readonly term: number
-  readonly lastIndex: number
-  readonly lastTerm: number
-}
+export type Ballot = Omit<VoteRequest, 'to' | 'isTransfer'>
 
 export function grantsVote(voter: Voter, ballot: Ballot): boolean {
   if (ballot.term < voter.term) return false

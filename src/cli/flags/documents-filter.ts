@@ -3,8 +3,7 @@
  * are moved to the conditions, and what has to be equal to one of several values becomes a list. Pure.
  */
 
-import type {DocumentField, DocumentSchema} from '../../admin/topics/documents/document-schema.js'
-import {didYouMean} from '../../config/nearest.js'
+import {type DocumentField, type DocumentSchema, fieldNamed} from '../../admin/topics/documents/document-schema.js'
 import {FieldType} from '../../entity/field.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {shellWord} from '../../entity/shell-word.js'
@@ -116,15 +115,8 @@ class FilterReader {
 
   #field(name: string, isNullTest: boolean): Pick<DocumentField, 'name' | 'type'> {
     if (name === '_id') return {name, type: FieldType.string}
-    const {fields, db, space} = this.schema
-    const field = fields.find((each) => each.name === name)
-    if (field === undefined) {
-      const names = fields.map((each) => each.name)
-      throw misuse(
-        sentence`${`${db}/${space}`} has no field ${name}`,
-        didYouMean(name, names) ?? sentence`its fields are ${names.join(', ')}`,
-      )
-    }
+    const {db, space} = this.schema
+    const field = fieldNamed(this.schema, name)
     if (field.type === FieldType.vector && isNullTest) return field
     if (field.type === FieldType.vector) throw this.#wrong(sentence`${name} is a vector`)
     if (field.isIndexed) return field

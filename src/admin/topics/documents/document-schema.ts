@@ -1,10 +1,11 @@
+import {didYouMean} from '../../../config/nearest.js'
 import {parseTimestamp} from '../../../entity/date.js'
 import {type FieldSpec, FieldType, fieldTypeOf} from '../../../entity/field.js'
 import {readDate} from '../../../entity/field-number.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
-import {CodedError, isError, notFound} from '../../../errors/coded-error.js'
+import {CodedError, isError, misuse, notFound} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {cachePath, spacePath} from '../entities/master-request.js'
@@ -163,4 +164,13 @@ export class CellFault extends Error {
   constructor(readonly reason: Text) {
     super(String(reason))
   }
+}
+
+/** Errors: USAGE. */
+export function fieldNamed({fields, db, space}: DocumentSchema, name: string): DocumentField {
+  const field = fields.find((each) => each.name === name)
+  if (field !== undefined) return field
+  const names = fields.map((each) => each.name)
+  const hint = didYouMean(name, names) ?? sentence`its fields are ${names.join(', ')}`
+  throw misuse(sentence`${`${db}/${space}`} has no field ${name}`, hint)
 }

@@ -21,7 +21,7 @@ import {VectorEncoder} from '../../../formats/vector-encoder.js'
 import type {Session} from '../../session/session.js'
 import {requireNewFile} from '../../session/text-file.js'
 import {documentPage} from './document-pages.js'
-import type {DocumentField, DocumentSchema} from './document-schema.js'
+import {type DocumentField, fieldNamed} from './document-schema.js'
 import type {OpenSpace} from './open-space.js'
 import type {DocumentPage, DocumentRecord, Selection} from './read-documents.js'
 import {readTransferState, saveTransferState, transferStatePath} from './transfer-state.js'
@@ -74,7 +74,7 @@ export async function exportFile(session: Session, opened: OpenSpace, options: E
   const statePath = transferStatePath(session.options.stateDirectory, 'exports', resolve(path))
   if (options.resume) await undoHalfCompletion(env.disk, statePath, options)
   for (const each of [path, vectorsPath]) if (each !== null) await requireNewFile(env.disk, each)
-  const fields = exportedFields(schema, options.fields)
+  const fields = options.fields?.flatMap((name) => (name === '_id' ? [] : fieldNamed(schema, name))) ?? schema.fields
   const separate = vectorsPath === null ? null : {path: vectorsPath, field: onlyVectorField(fields)}
   const inFile = fields.filter((each) => each !== separate?.field)
   const columns: EncodedColumn[] = [
@@ -230,24 +230,6 @@ class OutputFile {
     await this.close()
     await this.disk.remove(`${this.path}.part`)
   }
-}
-
-/** Errors: USAGE if a field does not exist. */
-function exportedFields(
-  {fields, db, space}: DocumentSchema,
-  names: readonly string[] | null,
-): readonly DocumentField[] {
-  if (names === null) return fields
-  return names
-    .filter((name) => name !== '_id')
-    .map((name) => {
-      const field = fields.find((each) => each.name === name)
-      if (field !== undefined) return field
-      throw misuse(
-        sentence`${`${db}/${space}`} has no field ${name}`,
-        sentence`its fields are ${fields.map((each) => each.name).join(', ')}`,
-      )
-    })
 }
 
 /** Errors: USAGE unless there is exactly one vector field. */
