@@ -33,6 +33,8 @@ export interface ScheduledBackups extends Omit<BackupSchedule, 'storage'> {
   readonly lost?: {readonly version_id: string; readonly at: number}
   /** Why the last backup, or the removal of expired ones, failed. */
   readonly error?: string | undefined
+  /** What holds up the backup that is due. */
+  readonly waits_for?: string | undefined
   /** What is wrong with the last backup that was completed. */
   readonly damage?: string | undefined
   /** The log is shipped at least up to this time. */

@@ -20,7 +20,7 @@ import {etcdClient} from '../harness/etcd-client.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {beginBackup, beginRestore, completed, digests, documentOf, restoreEnd} from './backup-harness.js'
-import {S3Mock} from './s3-mock.js'
+import {S3Mock, s3Error} from './s3-mock.js'
 
 const golden = join(import.meta.dirname, '..', 'golden', 'shipped-log-1')
 const everything = {operator: 'AND', conditions: [{field: 'title', operator: 'NOT IN', value: ['none']}]}
@@ -317,11 +317,12 @@ test('a backup that meets a scheduled one waits for it, and a schedule that meet
   await beginBackup(cluster, 'plain', {kind: 'directory', path: place}, {bytes_per_second: 1, backup_type: 'full'})
   await cli('backup', 'schedule', 'db/plain', '--to', join(home, 'after'), '--no-log')
   const scheduled = async () => (await cli('backup', 'schedule', 'db/plain')).body.data?.[0]
-  const metAt = now()
-  await until('the schedule has met the backup', async () => now() > metAt + 3)
-  expect(await scheduled()).toMatchObject({newest: null, error: null})
+  await until('the schedule has met the backup', async () => (await scheduled())?.waitsFor != null)
+  const waitsFor = 'a backup of db:[db] space:[plain] is running'
+  expect(await scheduled()).toMatchObject({newest: null, error: null, waitsFor})
   await cancel()
   await until('the schedule has made its backup', async () => (await scheduled())?.newest != null)
+  expect(await scheduled()).toMatchObject({error: null, waitsFor: null})
   await cli('backup', 'schedule', 'db/plain', '--remove')
 })
 
@@ -522,7 +523,7 @@ test('a restore does not claim the seconds whose writes a forced restore of a pa
   expect(error?.message).toContain('were restored')
 })
 
-test('a schedule is moved away from a bucket that hangs', async ({onTestFinished}) => {
+test('a schedule says that it waits for a bucket, and is moved away from one that hangs', async ({onTestFinished}) => {
   const s3 = await S3Mock.start()
   onTestFinished(() => s3.stop())
   const {endpoint, region, accessKey, secretKey} = s3.storage
@@ -534,7 +535,12 @@ test('a schedule is moved away from a bucket that hangs', async ({onTestFinished
     await process.whenReady()
   }
   const bucket = ['s3://backups', '--endpoint', `http://${endpoint}`, '--region', region, '--log-every=1s']
+  s3.instead = (asked) => (/^PUT .*\/blocks\//.test(asked) ? s3Error(503, 'SlowDown') : undefined)
   expect((await cli('backup', 'schedule', 'db/renamed', '--to', ...bucket)).body.error).toBeUndefined()
+  const scheduled = async () => (await cli('backup', 'schedule', 'db/renamed')).body.data?.[0]
+  await until('it waits', async () => (await scheduled())?.waitsFor != null, 90_000, 300)
+  expect(await scheduled()).toMatchObject({error: null, waitsFor: expect.stringContaining('SlowDown')})
+  s3.instead = () => undefined
   await until('it is backed up', () => [...s3.objects.keys()].some((key) => key.endsWith('backup.json')), 60_000)
   await new Promise<void>((isHanging) => {
     s3.before = (asked) => (/^GET .*\/_log\/index/.test(asked) ? new Promise(() => isHanging()) : Promise.resolve())

@@ -35,4 +35,5 @@ export const backupTaskView = viewOf<BackupTaskRow>(
 export const backupScheduleView = viewOf<ScheduleRow>('space', {
   ...fieldColumns('space', 'storage', 'every', 'keep', 'log', 'newest', 'until'),
   error: {get: ({error}) => error, narrow: 'below', tone: ({error}) => (error === null ? null : 'bad')},
+  'waits-for': {get: ({waitsFor}) => waitsFor, narrow: 'below'},
 })

@@ -60,7 +60,7 @@ export class ScheduledSpace {
     this.#log = new ShippedLog(parts.dependencies, this.#source, storage, this.#store)
     const {place} = this.#store
     const known = stored?.place === place && stored.space_id === space.id ? stored : {since: this.#now}
-    this.state = {...known, ...settings, space_name: space.name, space_id: space.id, place}
+    this.state = {...known, ...settings, space_name: space.name, space_id: space.id, place, waits_for: undefined}
     const call = ownCall(parts.env.clock, this.#stopping.signal, Infinity)
     // A backup from before the first shipment would not be continued by the log.
     const shipped = schedule.log_seconds > 0 ? this.#ship(call) : Promise.resolve()
@@ -102,7 +102,8 @@ export class ScheduledSpace {
         this.state = {...this.state, error: undefined}
       } catch (thrown) {
         // A client's backup or deletion is no failure. If it takes too long, the newest backup counts as old.
-        if (busyWithBackup.test(String(thrown))) continue
+        this.state = {...this.state, waits_for: busyWithBackup.exec(String(thrown))?.[0]}
+        if (this.state.waits_for !== undefined) continue
         this.state = {...this.state, error: this.#noted(thrown, this.state.error)}
       }
       const isDone = (this.state.error ?? this.state.damage) === undefined
@@ -148,8 +149,7 @@ export class ScheduledSpace {
       await env.clock.sleep(pollMs, call.signal)
       const progress = await backups.tasks.progress('backup', name, call)
       const {status, waits_for, error = `backup ${version} is gone`} = progress
-      // The reason for the last failure must not hide what holds up this attempt.
-      if (waits_for && this.state.error) this.state = {...this.state, error: `the next attempt waits: ${waits_for}`}
+      this.state = {...this.state, waits_for}
       if (status === 'completed') break
       if (status !== 'running') throw new CodedError('INTERNAL_ERROR', error)
     }

@@ -26,6 +26,7 @@ export interface ScheduleRow {
   /** The log is shipped at least up to this time. */
   readonly until: string | null
   readonly error: string | null
+  readonly waitsFor: string | null
 }
 
 /**
@@ -75,6 +76,7 @@ export async function listSchedules(
     newest: record.newest?.version_id ?? null,
     until: record.log_until === undefined ? null : secondText(record.log_until),
     error: record.damage ?? record.error ?? record.log_error ?? null,
+    waitsFor: record.waits_for ?? null,
   }))
   return {rows: rows.sort((a, b) => a.space.localeCompare(b.space)), source: sourceOf(meta), warnings: []}
 }
