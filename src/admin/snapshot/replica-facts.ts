@@ -378,3 +378,8 @@ export function indexStatesOf({listing}: ObservedPartition, info: PartitionInfo)
 export function awaitsLeader(observed: ObservedPartition): boolean {
   return intendedReplicas(observed).some((node) => observed.replicas.get(node)?.info?.raft_status?.Leader === 0)
 }
+
+/** Whether an operator has marked it as exhausted. Only the leader counts: a follower may have missed the request that lifted the mark. */
+export function isMarked({record, replicas}: ObservedPartition): boolean {
+  return [...replicas.values()].some(({node, info}) => node === record?.value.leader_name && info?.marked)
+}

@@ -5,6 +5,7 @@ import {percent, texts} from '../../messages/message.js'
 import {masterUrlOf} from '../../snapshot/answer.js'
 import {type ClusterSnapshot, dbNameOf, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {hasLeader, intendedReplicas, leaderOf} from '../../snapshot/observed-partition.js'
+import {isMarked} from '../../snapshot/replica-facts.js'
 import {clusterSettingsDefault} from '../../snapshot/snapshot-facts.js'
 import {
   blockingWrites,
@@ -87,16 +88,16 @@ export const vc123 = doctorCheck({
         next: 'vearchctl doctor explain VC123',
       }
     }
-    for (const {id, record, listing, replicas} of snapshot.partitions.values()) {
+    for (const observed of snapshot.partitions.values()) {
+      const {id, record, listing} = observed
       // A partition that a change has replaced keeps its record for some seconds.
       if (record?.value.resourceExhausted !== true || listing === null) continue
       const leader = record.value.leader_name || null
-      const isMarked = leader !== null && replicas.get(leader)?.info?.marked
       yield {
         severity: 'critical',
         subject: ofPartition(id),
         evidence: [recordEvidence(record, {resourceExhausted: true})],
-        ...(isMarked ? markAdvice(listing.space.value, snapshot) : shortageAdvice(leader, uses, snapshot)),
+        ...(isMarked(observed) ? markAdvice(listing.space.value, snapshot) : shortageAdvice(leader, uses, snapshot)),
       }
     }
   },

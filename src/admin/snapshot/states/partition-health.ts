@@ -23,6 +23,7 @@ import {
   damagedSpaceOf,
   hasOnlyOpenFiles,
   isElecting,
+  isMarked,
   isolatedMembers,
   isServing,
   unconfirmedBy,
@@ -201,9 +202,8 @@ function degradation(
     if (replay !== null) return ['degraded', say('state.replaying', {node, ...replay})]
   }
   if (record?.resourceExhausted === true) {
-    const leader = record.leader_name || null
-    const isMarked = leader !== null && reportOf(leader, observed)?.marked
-    return ['degraded', isMarked ? say('state.marked') : say('state.exhausted', {leader})]
+    if (isMarked(observed)) return ['degraded', say('state.marked')]
+    return ['degraded', say('state.exhausted', {leader: record.leader_name || null})]
   }
   const unconfirmed = unconfirmedBy(observed)
   if (unconfirmed.length > 0) return ['degraded', say('state.unconfirmed', {nodes: unconfirmed})]

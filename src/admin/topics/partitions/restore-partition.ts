@@ -37,6 +37,7 @@ import {
 import {contentText, type QuarantineLine, usableCopies} from '../../snapshot/quarantined-copies.js'
 import {
   closedUndamaged,
+  isMarked,
   type ListedPartition,
   listedPartition,
   nodesReporting,
@@ -108,9 +109,13 @@ export async function preparePartitionRestore(
       : `with ${contentText(copy.documents, copy.logWrites > 0)}, in quarantine since ${copy.since}; any later writes are lost`
   const isLeaderOpen = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
   const instead = isLeaderOpen && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
-  const step = `begin ${subject} anew on node ${target}, ${source}${instead}`
+  const marks = observed.listing.space.value.partitions.some(({id}) => isMarked(listedPartition(snapshot, id)))
+  const doubt = observed.record?.value.resourceExhausted
+    ? '; if an operator had marked it as exhausted, mark it again'
+    : ''
+  const step = `begin ${subject} anew on node ${target}, ${source}${instead}${marks ? '; mark it as exhausted, like its space' : doubt}`
   const objections = [...closedObjections(observed), ...(isEmpty ? copyObjections(copies) : [])]
-  return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null}, objections)
+  return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null, marks}, objections)
 }
 
 /** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if it does not serve yet, or if its replicas are being changed and a majority of them is up. */
@@ -212,7 +217,7 @@ function copyObjections([copy]: readonly QuarantineLine[]): Objection[] {
 
 type Beginning =
   | {readonly target: NodeId; readonly call: 'leadAlone'}
-  | {readonly target: NodeId; readonly call: 'beginAnew'; readonly directory: string | null}
+  | {readonly target: NodeId; readonly call: 'beginAnew'; readonly directory: string | null; readonly marks: boolean}
 
 async function beginOn(
   session: Session,
@@ -251,6 +256,10 @@ async function beginOn(
     const retirement = {partitionId: id, owner: identityOf(space), change: Number.MAX_SAFE_INTEGER, reason}
     const request = `retireReplica ${id} of node ${node}`
     await writer.request({action, request}, () => nodes.demand(other, 'retireReplica', retirement))
+  }
+  if (beginning.call === 'beginAnew' && beginning.marks) {
+    const mark = () => nodes.demand(address, 'setResourceLimit', {partitionIds: [id], exhausted: true})
+    await writer.request({action, request: `setResourceLimit ${id} of node ${target}`}, mark)
   }
   return {rows: [{partition: id, node: target, documents: value.documents}], source: null, warnings: []}
 }
