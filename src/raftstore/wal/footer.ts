@@ -9,7 +9,7 @@
  */
 import {crc32} from 'node:zlib'
 import type {EntryPosition} from './entry-positions.js'
-import {type FoundRecord, RecordKind, type WalRecord, walRecordAt} from './record.js'
+import {type FoundRecord, payloadRows, RecordKind, type WalRecord, walRecordAt} from './record.js'
 
 export interface FooterEntry extends Omit<EntryPosition, 'segment'> {
   readonly group: number
@@ -40,18 +40,13 @@ export class FooterWriter {
 }
 
 export function decodeFooter(payload: Uint8Array): FooterEntry[] {
-  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength)
-  const entries: FooterEntry[] = []
-  for (let at = 0; at < bytes.length; at += entryBytes) {
-    entries.push({
-      group: bytes.readUInt32LE(at),
-      offset: bytes.readUInt32LE(at + 4),
-      bytes: bytes.readUInt32LE(at + 8),
-      index: bytes.readDoubleLE(at + 12),
-      term: bytes.readDoubleLE(at + 20),
-    })
-  }
-  return entries
+  return payloadRows(payload, entryBytes, (bytes, at) => ({
+    group: bytes.readUInt32LE(at),
+    offset: bytes.readUInt32LE(at + 4),
+    bytes: bytes.readUInt32LE(at + 8),
+    index: bytes.readDoubleLE(at + 12),
+    term: bytes.readDoubleLE(at + 20),
+  }))
 }
 
 export function encodeTrailer(footerOffset: number, salt: number): Buffer {

@@ -7,7 +7,7 @@
  * them in order, so the last one counts.
  */
 import type {GroupSummary} from './group-state.js'
-import {headerAt, RecordKind, recordHeaderBytes, type WalRecord} from './record.js'
+import {headerAt, payloadRows, RecordKind, recordHeaderBytes, type WalRecord} from './record.js'
 import {segmentHeaderBytes} from './segment.js'
 
 const summaryBytes = 52
@@ -38,20 +38,15 @@ export function openingRecord(summaries: readonly GroupSummary[]): WalRecord {
 }
 
 export function decodeOpening(payload: Uint8Array): GroupSummary[] {
-  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength)
-  const summaries: GroupSummary[] = []
-  for (let at = 0; at < bytes.length; at += summaryBytes) {
-    summaries.push({
-      group: bytes.readUInt32LE(at),
-      firstIndex: bytes.readDoubleLE(at + 4),
-      prefixTerm: bytes.readDoubleLE(at + 12),
-      lastIndex: bytes.readDoubleLE(at + 20),
-      hardState: {
-        term: bytes.readDoubleLE(at + 28),
-        vote: bytes.readDoubleLE(at + 36),
-        commit: bytes.readDoubleLE(at + 44),
-      },
-    })
-  }
-  return summaries
+  return payloadRows(payload, summaryBytes, (bytes, at) => ({
+    group: bytes.readUInt32LE(at),
+    firstIndex: bytes.readDoubleLE(at + 4),
+    prefixTerm: bytes.readDoubleLE(at + 12),
+    lastIndex: bytes.readDoubleLE(at + 20),
+    hardState: {
+      term: bytes.readDoubleLE(at + 28),
+      vote: bytes.readDoubleLE(at + 36),
+      commit: bytes.readDoubleLE(at + 44),
+    },
+  }))
 }

@@ -144,3 +144,9 @@ function hasSoundHeader(bytes: Buffer, offset: number, salt: number): boolean {
 function headerCheck(bytes: Buffer, offset: number, salt: number): number {
   return crc32(bytes.subarray(offset + crcBytes, offset + checkAt), salt) & 0xffff
 }
+
+/** Reads a payload that is a table with rows of `width` bytes. */
+export function payloadRows<Row>(payload: Uint8Array, width: number, read: (bytes: Buffer, at: number) => Row): Row[] {
+  const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength)
+  return Array.from({length: Math.ceil(bytes.length / width)}, (_, row) => read(bytes, row * width))
+}
