@@ -1,4 +1,5 @@
 /** Backups of a live cluster during writes, to a directory, and while its processes are killed. */
+import {existsSync} from 'node:fs'
 import {mkdtemp, readdir, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
@@ -7,6 +8,7 @@ import type {DirectoryStorage} from '../../src/entity/backup.js'
 import {ownerOf, slotBounds, slotOf} from '../../src/entity/slot.js'
 import {TestCluster} from '../harness/cluster.js'
 import {etcdClient} from '../harness/etcd-client.js'
+import {runCli} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {
   backupEnd,
@@ -15,6 +17,7 @@ import {
   completed,
   createItems,
   digests,
+  documentOf,
   partitions,
   restoreEnd,
   storageParameters,
@@ -186,13 +189,20 @@ describe('a process is killed in the middle', () => {
     const held = gate(/^(PUT|GET) .*\/blocks\//)
     const begun = await beginBackup(cluster, 'items', s3.storage, {backup_type: 'full'})
     await beginRestore(cluster, 'third', s3.storage, {source_space_name: 'items'})
+    await beginRestore(cluster, 'unwanted', s3.storage, {source_space_name: 'items'})
     await held.reached
     const [master] = cluster.masters
     await master?.process.end('SIGKILL')
     held.release()
     master?.process.start()
     await cluster.whenReady()
-    const failed = {status: 'failed', error: expect.stringContaining('send the request again')}
+    expect((await runCli(['tasks', 'cancel', 'restore:db/unwanted', '--conf', cluster.conf, '--yes'])).code).toBe(0)
+    const cancelled = await restoreEnd(cluster, 'unwanted')
+    expect([cancelled.error, cancelled.interrupted]).toEqual([
+      expect.stringContaining('cancelled on request'),
+      undefined,
+    ])
+    const failed = {status: 'failed', error: expect.stringContaining('send the request again'), interrupted: true}
     expect(await backupEnd(cluster, 'items', begun)).toMatchObject(failed)
     expect(await restoreEnd(cluster, 'third')).toMatchObject(failed)
     expect([...s3.objects.keys()].some((key) => key.endsWith(`${begun.version_id}/backup.json`))).toBe(false)
@@ -233,6 +243,34 @@ describe('the space changes during its backup', () => {
     expect(await idsIn('swapped')).toEqual(await idsIn('former'))
     await rename('items', 'latter')
     await rename('former', 'items')
+  })
+
+  test('its leader moves to another server: the new leader stores the partition', async () => {
+    const fields = [
+      {name: 'title', type: 'string', index: {name: 't', type: 'SCALAR'}},
+      {name: 'v', type: 'vector', dimension: 4, index: {name: 'v', type: 'FLAT'}},
+    ]
+    await cluster.ask('POST', '/dbs/db/spaces', {name: 'solo', partition_num: 1, replica_num: 1, fields})
+    const solo = {db_name: 'db', space_name: 'solo'}
+    // Several segments, so that the upload has files left to open.
+    for (let n = 0; n < 6; n++) {
+      await cluster.ask('POST', '/document/upsert', {...solo, documents: [documentOf(n)]})
+      await cluster.ask('POST', '/index/flush', solo)
+    }
+    type Placed = {partitions: {id: number; replicas: number[]}[]}
+    const [{id = 0, replicas: [from = 0] = []} = {}] = (await cluster.ask<Placed>('GET', '/cache/dbs/db/spaces/solo'))
+      .partitions
+    const held = gate(/^PUT .*\/blocks\//)
+    const begun = await beginBackup(cluster, 'solo', s3.storage)
+    await held.reached
+    await cluster.ask('POST', '/partitions/move_replica?timeout=60000', {partition_ids: [id], from, to: 3 - from})
+    const holders = () => cluster.servers.filter(({data}) => existsSync(join(data, 'data', String(id))))
+    await until('the former replica is in quarantine', () => holders().length === 1)
+    held.release()
+    expect(await backupEnd(cluster, 'solo', begun)).toMatchObject(completed)
+    await beginRestore(cluster, 'moved', s3.storage, {source_space_name: 'solo'})
+    expect(await restoreEnd(cluster, 'moved')).toMatchObject(completed)
+    expect((await idsIn('moved')).size).toBe(6)
   })
 
   test('it gets more partitions: the backup has the new ones', async () => {

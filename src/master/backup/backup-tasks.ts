@@ -100,8 +100,10 @@ export class BackupTasks {
     const isRemoved = task.status === 'completed' && !task.completed.includes(task.version_id)
     if (isRemoved) return {status: 'not_found'}
     const {total_tasks, completed_tasks, total_bytes, stored_bytes, version_id, waits_for = '', error} = task
-    const reason = isLost ? interrupted : error?.msg
-    const isInterrupted = isLost || error?.code === errorCodes.CANCELED.code
+    const hasStopped = isLost || error?.code === errorCodes.CANCELED.code
+    // A master that stops cannot act on a cancellation, and a client must not begin such a task again.
+    const isCancelled = hasStopped && task.cancelled
+    const reason = isCancelled ? refused(cancelledOnRequest).message : isLost ? interrupted : error?.msg
     return {
       ...(total_tasks > 0 ? {total_tasks} : {}),
       ...(completed_tasks > 0 ? {completed_tasks, success_ratio: completed_tasks / total_tasks} : {}),
@@ -110,7 +112,7 @@ export class BackupTasks {
       version_id,
       ...(reason === undefined ? {} : {error: reason}),
       ...(waits_for === '' || task.status !== 'running' ? {} : {waits_for}),
-      ...(isInterrupted ? {interrupted: true} : {}),
+      ...(hasStopped && !isCancelled ? {interrupted: true} : {}),
     }
   }
 

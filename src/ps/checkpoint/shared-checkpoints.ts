@@ -82,6 +82,8 @@ export class SharedCheckpoints {
     }
     return this.#read(index, store)
       .catch((thrown: unknown) => {
+        // The files of a replica that has left its group are moved away. This says that it is closed, so the next leader is asked.
+        this.parts.opened()
         // The damaged checkpoint is being replaced, so a retry can succeed.
         throw isDamage(thrown)
           ? new CodedError('DATA_CORRUPT', toCodedError(thrown).detail, {retryable: true, cause: thrown})
