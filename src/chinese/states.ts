@@ -54,8 +54,8 @@ export const statesChinese = {
     '{count} 个分区没有主副本：{examples}[，另有 {more} 个]',
   'metadata and servers disagree about {count} {count|partition|partitions}: {examples}[ and {more} more]':
     '{count} 个分区的元数据与服务器不一致：{examples}[，另有 {more} 个]',
-  '{count} {count|partition is|partitions are} being created: {examples}[ and {more} more]':
-    '{count} 个分区正在创建：{examples}[，另有 {more} 个]',
+  '{count} {count|partition is|partitions are} being created or restored: {examples}[ and {more} more]':
+    '{count} 个分区正在创建或恢复：{examples}[，另有 {more} 个]',
   '{count} {count|partition|partitions} cannot be written: {examples}[ and {more} more]':
     '{count} 个分区不可写：{examples}[，另有 {more} 个]',
   '{count} {count|partition|partitions} cannot be read: {examples}[ and {more} more]':

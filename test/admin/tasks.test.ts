@@ -88,6 +88,11 @@ test('an upgrade asks the next process when the last is back with its version, a
   runs(1, 'old1', '1')
   runs(2, 'old2', '1')
   expect(move()).toMatchObject({do: 'wait', messages: [{id: 'restart.return'}]})
+  cluster.records.delete(keys.startedServer(nodeId(1)))
+  expect(move()).toMatchObject({do: 'wait', messages: [{id: 'restart.return'}]})
+  const fromEarlier = {...record, steps: [{name: 'node 1', instance: null}]}
+  const earlier = nextMove(fromEarlier, cluster.snapshot(), {forced: [], isByCommand: true})
+  expect(earlier).toMatchObject({do: 'wait', messages: [{id: 'restart.earlier'}]})
   runs(1, 'new1', '1')
   expect(move).toThrow('node 1 has started with version 1, not 2')
   expect(move({asksAgain: true})).toMatchObject({record: {at: 0, asked: 'new1'}})

@@ -7,6 +7,14 @@ const rows: readonly [what: string, change: (cluster: ClusterFixture) => void, g
   ['one of three replicas', () => {}, []],
   ['the second of three replicas', (cluster) => cluster.fail(1), ['quorum']],
   [
+    'the second of three replicas of a space that is still being restored',
+    (cluster) => {
+      cluster.fail(1)
+      cluster.editSpace({version: 1, enabled: false})
+    },
+    [],
+  ],
+  [
     'a replica of a partition that has lost its majority before',
     (cluster) => {
       cluster.fail(1)

@@ -51,7 +51,8 @@ const say = texts({
     '{count} {count|partition has|partitions have} no leader: {examples}[ and {more} more]',
   'health.partitions.mismatch':
     'metadata and servers disagree about {count} {count|partition|partitions}: {examples}[ and {more} more]',
-  'health.creating': '{count} {count|partition is|partitions are} being created: {examples}[ and {more} more]',
+  'health.creating':
+    '{count} {count|partition is|partitions are} being created or restored: {examples}[ and {more} more]',
   'health.unwritable': '{count} {count|partition|partitions} cannot be written: {examples}[ and {more} more]',
   'health.unreadable': '{count} {count|partition|partitions} cannot be read: {examples}[ and {more} more]',
   'health.missingPartitions':

@@ -1,5 +1,6 @@
 /** What speaks against stopping servers, even for a moment. Pure. */
 import type {NodeId} from '../../../entity/ids.js'
+import {isBeingCreated} from '../../../entity/space.js'
 import {counted} from '../../messages/message.js'
 import type {Objection} from '../../session/changes/proposal.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
@@ -11,7 +12,8 @@ import {contactWith} from '../../snapshot/states/node-state.js'
 export function partitionsLostWithout(snapshot: ClusterSnapshot, nodes: readonly NodeId[]): ObservedPartition[] {
   return [...snapshot.partitions.values()].filter((observed) => {
     const replicas = intendedReplicas(observed)
-    if (!replicas.some((id) => nodes.includes(id))) return false
+    // A space that is being restored has no clients yet, and the restore waits for a server that is away.
+    if (observed.listing !== null && isBeingCreated(observed.listing.space.value)) return false
     const serving = replicas.filter((id) => isServedBy(id, observed, snapshot))
     const left = serving.filter((id) => !nodes.includes(id))
     return serving.length * 2 > replicas.length && left.length * 2 <= replicas.length

@@ -62,8 +62,9 @@ export function nextMove(record: RollingRestart, snapshot: ClusterSnapshot, rule
     const now = processOfStep(all, current)
     if (now === undefined) return wait(say('restart.return', {name}))
     if (rules.asksAgain !== true) {
-      if (now.instance === null) return wait(say('restart.earlier', {name, host: now.host}))
-      if (now.instance === current.instance) return wait(say('restart.return', {name}))
+      if ((now.instance ?? current.instance) === null) return wait(say('restart.earlier', {name, host: now.host}))
+      // While a router stops or starts, it can be registered without the record of its start.
+      if (now.instance === null || now.instance === current.instance) return wait(say('restart.return', {name}))
       const detail = sentence`${now.name} has started with version ${now.version ?? ''}, not ${version ?? ''}`
       throw refused(detail, sentence`install the package on ${now.host}, and run this command again`)
     }
