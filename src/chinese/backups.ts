@@ -17,7 +17,8 @@ export const backupsChinese = {
   'no backup of {} in {}': '{1} 中没有 {0} 的备份',
   'to see what is there: vearchctl backup list --from …': '查看已有的备份：vearchctl backup list --from …',
   'the {} of {}/{} has failed: {}': '{1}/{2} 的 {0} 失败：{3}',
-  'start more servers, or restore fewer replicas: --replicas 1': '请启动更多服务器，或恢复较少的副本：--replicas 1',
+  'vearchctl node list shows the servers that are down; repeat the command when enough are up, or restore fewer replicas: --replicas 1':
+    'vearchctl node list 显示已宕机的服务器；待足够的服务器运行后请重试该命令，或恢复较少的副本：--replicas 1',
   'vearchctl backup verify --from {} tells which versions are whole; name one with --backup-version':
     'vearchctl backup verify --from {0} 会指出哪些版本是完整的；请用 --backup-version 指定一个',
   'this command has stopped, but the {} of {}/{} goes on in the cluster':
@@ -28,6 +29,7 @@ export const backupsChinese = {
     '没有对该空间开始任何操作；vearchctl tasks list 显示正在运行的任务，tasks cancel 可以结束它',
   'to remove what it has stored: vearchctl backup delete {} --from {}':
     '删除它已存储的内容：vearchctl backup delete {0} --from {1}',
+  'the master has stopped, so the backup begins again': 'master 已停止，备份将重新开始',
   'the master has stopped, so the restore begins again; the first attempt may leave copies in quarantine, which vearchctl partitions quarantine clear shows and deletes':
     'master 已停止，恢复将重新开始；上一次尝试可能在隔离区留下副本，可用 vearchctl partitions quarantine clear 查看并删除',
   'make room on that server or add servers, or restore fewer replicas: --replicas 1':

@@ -147,26 +147,28 @@ export async function carryOutTask(
       return session.withoutDefaultTimeout(() => confirmedTask(session, {row, store: storage.store, name}, onProgress))
     }
     if (!isInterrupted || retries === retriesMax) {
-      const hint = sentence`to remove what it has stored: vearchctl backup delete ${`${db}/${space} ${version}`} --from ${storage.words}`
-      const options = task === 'restore' ? restoreRemedy(error, storage) : {hint}
+      const removal = sentence`to remove what it has stored: vearchctl backup delete ${`${db}/${space} ${version}`} --from ${storage.words}`
+      const options = withoutUndefined({hint: task === 'restore' ? restoreHint(error, storage) : removal})
       throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, options)
     }
     body = {...body, version_id: version}
-    if (task === 'restore') tell(beginsAgain)
+    tell(beginsAgain[task])
   }
 }
 
-const beginsAgain = sentence`the master has stopped, so the restore begins again; the first attempt may leave copies in quarantine, which vearchctl partitions quarantine clear shows and deletes`
+const beginsAgain = {
+  backup: sentence`the master has stopped, so the backup begins again`,
+  restore: sentence`the master has stopped, so the restore begins again; the first attempt may leave copies in quarantine, which vearchctl partitions quarantine clear shows and deletes`,
+}
 
-function restoreRemedy(error: string, {words}: NamedStorage) {
+function restoreHint(error: string, {words}: NamedStorage): Text | undefined {
   if (error.startsWith('partition_resource_exhausted'))
-    return {hint: sentence`make room on that server or add servers, or restore fewer replicas: --replicas 1`}
-  if (error.startsWith('master_ps_not_enough_select'))
-    return {hint: sentence`start more servers, or restore fewer replicas: --replicas 1`}
-  if (error.includes('data_corrupt') && error.includes('/_log/'))
-    return {hint: sentence`the shipped log is damaged: choose an earlier --at, or leave it out`}
-  const hint = sentence`vearchctl backup verify --from ${words} tells which versions are whole; name one with --backup-version`
-  return error.includes('data_corrupt') ? {hint} : {}
+    return sentence`make room on that server or add servers, or restore fewer replicas: --replicas 1`
+  if (/^(?:master_ps_not_enough_select|partition_server_not_exist)/.test(error))
+    return sentence`vearchctl node list shows the servers that are down; repeat the command when enough are up, or restore fewer replicas: --replicas 1`
+  if (!error.includes('data_corrupt')) return undefined
+  if (error.includes('/_log/')) return sentence`the shipped log is damaged: choose an earlier --at, or leave it out`
+  return sentence`vearchctl backup verify --from ${words} tells which versions are whole; name one with --backup-version`
 }
 
 /**
@@ -217,7 +219,8 @@ async function ended(
 ): Promise<SeenTask> {
   const {clock} = session.env
   let seen = null as SeenTask | null
-  for (let shown = ''; ; ) {
+  // Parts that wait for the same server report their reasons in turns.
+  for (const shown = new Set<string>(); ; ) {
     session.signal.throwIfAborted()
     const silent: SeenTask | null = seen && {...seen, waitsFor: 'the request for its progress: no master responds'}
     seen = await withTimeout({clock}, pollTimeoutMs, (late) =>
@@ -229,8 +232,11 @@ async function ended(
       const {row, waitsFor} = seen
       const tenths = Math.floor(((row.bytes ?? 0) / (row.ofBytes || 1)) * 10)
       const news = `${row.done} ${row.of} ${tenths} ${waitsFor}`
-      if (news !== shown && row.of > 0) onProgress(row, waitsFor)
-      shown = news
+      if (!shown.has(news) && row.of > 0) onProgress(row, waitsFor)
+      shown.add(news)
+      // The next backup of the space replaces the record with the counts.
+      const of = row.of || (silent?.row.of ?? 0)
+      if (row.status === 'completed') return {...seen, row: {...row, of, done: row.done || of}}
       if (row.status !== 'running') return seen
     }
     await clock.sleep(pollMs, session.signal)
@@ -239,7 +245,7 @@ async function ended(
 
 function rowOf(task: BackupTaskRow['task'], space: string, data: unknown): SeenTask {
   const progress = isObject(data) ? data : {}
-  const {status = 'unknown', version_id = '', total_tasks = 0, completed_tasks = 0, error = '', interrupted} = progress
+  const {status = 'unknown', version_id = '', total_tasks = 0, completed_tasks = 0, interrupted} = progress
   return {
     row: {
       ...{task, space, version: String(version_id), status: String(status)},
@@ -248,7 +254,7 @@ function rowOf(task: BackupTaskRow['task'], space: string, data: unknown): SeenT
       ofBytes: progress.total_bytes === undefined ? null : Number(progress.total_bytes),
     },
     waitsFor: String(progress.waits_for ?? ''),
-    error: String(error),
+    error: String(progress.error ?? `its status is ${status}`),
     isInterrupted: interrupted === true,
   }
 }
