@@ -148,5 +148,7 @@ function headerCheck(bytes: Buffer, offset: number, salt: number): number {
 /** Reads a payload that is a table with rows of `width` bytes. */
 export function payloadRows<Row>(payload: Uint8Array, width: number, read: (bytes: Buffer, at: number) => Row): Row[] {
   const bytes = Buffer.from(payload.buffer, payload.byteOffset, payload.byteLength)
-  return Array.from({length: Math.ceil(bytes.length / width)}, (_, row) => read(bytes, row * width))
+  const rows: Row[] = []
+  for (let at = 0; at < bytes.length; at += width) rows.push(read(bytes, at))
+  return rows
 }
