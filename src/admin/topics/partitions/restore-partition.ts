@@ -110,10 +110,9 @@ export async function preparePartitionRestore(
   const isLeaderOpen = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
   const instead = isLeaderOpen && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
   const marks = observed.listing.space.value.partitions.some(({id}) => isMarked(listedPartition(snapshot, id)))
-  const doubt = observed.record?.value.resourceExhausted
-    ? '; if an operator had marked it as exhausted, mark it again'
-    : ''
-  const step = `begin ${subject} anew on node ${target}, ${source}${instead}${marks ? '; mark it as exhausted, like its space' : doubt}`
+  const doubt = observed.record?.value.resourceExhausted ? '; if it was marked as exhausted, mark it again' : ''
+  const mark = marks ? '; mark it as exhausted, like its space' : doubt
+  const step = `begin ${subject} anew on node ${target}, ${source}${instead}${mark}`
   const objections = [...closedObjections(observed), ...(isEmpty ? copyObjections(copies) : [])]
   return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null, marks}, objections)
 }
