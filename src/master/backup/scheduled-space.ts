@@ -102,8 +102,9 @@ export class ScheduledSpace {
         this.state = {...this.state, error: undefined}
       } catch (thrown) {
         // A client's backup or deletion is no failure. If it takes too long, the newest backup counts as old.
-        this.state = {...this.state, waits_for: busyWithBackup.exec(String(thrown))?.[0]}
-        if (this.state.waits_for !== undefined) continue
+        const busy = busyWithBackup.exec(String(thrown))?.[0]
+        this.state = {...this.state, waits_for: this.#isBackupDue() ? busy : undefined}
+        if (busy !== undefined) continue
         this.state = {...this.state, error: this.#noted(thrown, this.state.error)}
       }
       const isDone = (this.state.error ?? this.state.damage) === undefined

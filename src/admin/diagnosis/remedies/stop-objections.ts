@@ -11,9 +11,9 @@ import {contactWith} from '../../snapshot/states/node-state.js'
 /** The partitions that have a majority of serving replicas now, and none while these nodes are stopped. */
 export function partitionsLostWithout(snapshot: ClusterSnapshot, nodes: readonly NodeId[]): ObservedPartition[] {
   return [...snapshot.partitions.values()].filter((observed) => {
-    const replicas = intendedReplicas(observed)
     // A space that is being restored has no clients yet, and the restore waits for a server that is away.
-    if (observed.listing !== null && isBeingCreated(observed.listing.space.value)) return false
+    const replicas = observed.listing && isBeingCreated(observed.listing.space.value) ? [] : intendedReplicas(observed)
+    if (!replicas.some((id) => nodes.includes(id))) return false
     const serving = replicas.filter((id) => isServedBy(id, observed, snapshot))
     const left = serving.filter((id) => !nodes.includes(id))
     return serving.length * 2 > replicas.length && left.length * 2 <= replicas.length

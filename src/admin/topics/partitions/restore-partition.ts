@@ -256,10 +256,9 @@ async function beginOn(
     const request = `retireReplica ${id} of node ${node}`
     await writer.request({action, request}, () => nodes.demand(other, 'retireReplica', retirement))
   }
-  if (beginning.call === 'beginAnew' && beginning.marks) {
-    const mark = () => nodes.demand(address, 'setResourceLimit', {partitionIds: [id], exhausted: true})
+  const mark = () => nodes.demand(address, 'setResourceLimit', {partitionIds: [id], exhausted: true})
+  if (beginning.call === 'beginAnew' && beginning.marks)
     await writer.request({action, request: `setResourceLimit ${id} of node ${target}`}, mark)
-  }
   return {rows: [{partition: id, node: target, documents: value.documents}], source: null, warnings: []}
 }
 
