@@ -148,8 +148,8 @@ export async function carryOutTask(
     }
     if (!isInterrupted || retries === retriesMax) {
       const removal = sentence`to remove what it has stored: vearchctl backup delete ${`${db}/${space} ${version}`} --from ${storage.words}`
-      const options = withoutUndefined({hint: task === 'restore' ? restoreHint(error, storage) : removal})
-      throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, options)
+      const hint = task === 'restore' ? restoreHint(error, storage) : removal
+      throw new CodedError('INTERNAL_ERROR', sentence`the ${task} of ${db}/${space} has failed: ${error}`, {hint})
     }
     body = {...body, version_id: version}
     tell(beginsAgain[task])
@@ -219,8 +219,9 @@ async function ended(
 ): Promise<SeenTask> {
   const {clock} = session.env
   let seen = null as SeenTask | null
-  // Parts that wait for the same server report their reasons in turns.
-  for (const shown = new Set<string>(); ; ) {
+  // Several partitions that wait overwrite each other's reason, so the same lines would alternate.
+  const shown = new Set<string>()
+  for (let lastOf = 0; ; lastOf = seen?.row.of ?? 0) {
     session.signal.throwIfAborted()
     const silent: SeenTask | null = seen && {...seen, waitsFor: 'the request for its progress: no master responds'}
     seen = await withTimeout({clock}, pollTimeoutMs, (late) =>
@@ -234,9 +235,8 @@ async function ended(
       const news = `${row.done} ${row.of} ${tenths} ${waitsFor}`
       if (!shown.has(news) && row.of > 0) onProgress(row, waitsFor)
       shown.add(news)
-      // The next backup of the space replaces the record with the counts.
-      const of = row.of || (silent?.row.of ?? 0)
-      if (row.status === 'completed') return {...seen, row: {...row, of, done: row.done || of}}
+      // Once the next backup of the space has begun, the masters report this one without counts.
+      if (row.status === 'completed' && row.of === 0) return {...seen, row: {...row, done: lastOf, of: lastOf}}
       if (row.status !== 'running') return seen
     }
     await clock.sleep(pollMs, session.signal)
