@@ -102,5 +102,5 @@ it('a partition that begins anew gets the mark of its space, or the command says
     total: 0,
   })
   const {stdout, stderr} = await command(`partitions restore ${single?.id} --empty --force=down`)
-  expect(stdout + stderr).toContain('if it was marked as exhausted, mark it again')
+  expect(stdout + stderr).toContain('if it was marked as exhausted, that mark is lost')
 })

@@ -82,7 +82,7 @@ export class SharedCheckpoints {
     }
     return this.#read(index, store)
       .catch((thrown: unknown) => {
-        // The files of a replica that has left its group are moved away. This says that it is closed, so the next leader is asked.
+        // A replica that has moved away fails with ENOENT. Throw PARTITION_IS_CLOSED instead, which the master retries.
         this.parts.opened()
         // The damaged checkpoint is being replaced, so a retry can succeed.
         throw isDamage(thrown)

@@ -11,7 +11,7 @@ import {contactWith} from '../../snapshot/states/node-state.js'
 /** The partitions that have a majority of serving replicas now, and none while these nodes are stopped. */
 export function partitionsLostWithout(snapshot: ClusterSnapshot, nodes: readonly NodeId[]): ObservedPartition[] {
   return [...snapshot.partitions.values()].filter((observed) => {
-    // A space that is being restored has no clients yet, and the restore waits for a server that is away.
+    // A space that is still being created or restored serves no clients, so it has no majority to protect.
     const replicas = observed.listing && isBeingCreated(observed.listing.space.value) ? [] : intendedReplicas(observed)
     if (!replicas.some((id) => nodes.includes(id))) return false
     const serving = replicas.filter((id) => isServedBy(id, observed, snapshot))

@@ -109,12 +109,12 @@ export async function preparePartitionRestore(
       : `with ${contentText(copy.documents, copy.logWrites > 0)}, in quarantine since ${copy.since}; any later writes are lost`
   const isLeaderOpen = running(observed).some(({node, info}) => node === leaderOf(observed) && !info.error)
   const instead = isLeaderOpen && copy !== null ? '; it serves now and is empty, so deleted documents may return' : ''
-  const marks = observed.listing.space.value.partitions.some(({id}) => isMarked(listedPartition(snapshot, id)))
-  const doubt = observed.record?.value.resourceExhausted ? '; if it was marked as exhausted, mark it again' : ''
-  const mark = marks ? '; mark it as exhausted, like its space' : doubt
+  const needsMark = observed.listing.space.value.partitions.some(({id}) => isMarked(listedPartition(snapshot, id)))
+  const lostMark = observed.record?.value.resourceExhausted ? '; if it was marked as exhausted, that mark is lost' : ''
+  const mark = needsMark ? '; mark it as exhausted, like its space' : lostMark
   const step = `begin ${subject} anew on node ${target}, ${source}${instead}${mark}`
   const objections = [...closedObjections(observed), ...(isEmpty ? copyObjections(copies) : [])]
-  return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null, marks}, objections)
+  return prepared(step, copy, {target, call: 'beginAnew', directory: copy?.path ?? null, needsMark}, objections)
 }
 
 /** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if it does not serve yet, or if its replicas are being changed and a majority of them is up. */
@@ -215,8 +215,8 @@ function copyObjections([copy]: readonly QuarantineLine[]): Objection[] {
 }
 
 type Beginning =
-  | {readonly target: NodeId; readonly call: 'leadAlone'}
-  | {readonly target: NodeId; readonly call: 'beginAnew'; readonly directory: string | null; readonly marks: boolean}
+  | Readonly<{target: NodeId; call: 'leadAlone'}>
+  | Readonly<{target: NodeId; call: 'beginAnew'; directory: string | null; needsMark: boolean}>
 
 async function beginOn(
   session: Session,
@@ -257,7 +257,7 @@ async function beginOn(
     await writer.request({action, request}, () => nodes.demand(other, 'retireReplica', retirement))
   }
   const mark = () => nodes.demand(address, 'setResourceLimit', {partitionIds: [id], exhausted: true})
-  if (beginning.call === 'beginAnew' && beginning.marks)
+  if (beginning.call === 'beginAnew' && beginning.needsMark)
     await writer.request({action, request: `setResourceLimit ${id} of node ${target}`}, mark)
   return {rows: [{partition: id, node: target, documents: value.documents}], source: null, warnings: []}
 }
