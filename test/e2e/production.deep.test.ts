@@ -2,7 +2,7 @@
  * A bad day in production: three masters, four partition servers and two routers, with TLS and authentication. One client
  * writes from the first step to the last, and after each step the space has all that it was ever told is written.
  */
-import {existsSync} from 'node:fs'
+import {existsSync, statSync} from 'node:fs'
 import {mkdir, readdir, readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect} from 'vitest'
@@ -64,7 +64,10 @@ async function flipBit(): Promise<void> {
   expect(await isFound()).toBe(false)
   // While writes go on, a follower may have all its documents in memory, and a flush concerns the leader alone.
   await cluster.ask('POST', '/index/forcemerge', orders)
-  const segment = async () => (await readdir(liveIn(data)).catch(() => [])).find((one) => one.endsWith('.segment'))
+  // The file of a segment is empty while it is being built.
+  const isWritten = (name: string) => Boolean(statSync(join(liveIn(data), name), {throwIfNoEntry: false})?.size)
+  const segment = async () =>
+    (await readdir(liveIn(data)).catch(() => [])).find((one) => one.endsWith('.segment') && isWritten(one))
   // A merge may replace the file before a scrub has read it.
   for (let attempt = 1; !(await isFound()); attempt++) {
     expect(attempt).toBeLessThan(10)
