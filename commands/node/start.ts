@@ -1,3 +1,4 @@
+import {readFileSync, rmSync, writeFileSync} from 'node:fs'
 import {availableParallelism} from 'node:os'
 import type {
   Instead,
@@ -36,6 +37,19 @@ const waitMsDefault = 60_000
 const stopMsMax = 9_500
 /** `EX_TEMPFAIL`. One of several processes is started again unless it ends with 0. */
 const startAgainCode = 75
+
+/** Returns the file to its `former` text, or deletes it. Synchronous, so that it can run at an exit. */
+function releasePidFile(file: string, former: string | null): void {
+  try {
+    // The next server may have written the file already.
+    if (Number(readFileSync(file, 'utf8')) !== process.pid) return
+    if (former === null) rmSync(file)
+    else writeFileSync(file, former)
+  } catch (thrown) {
+    const {code, message} = thrown as NodeJS.ErrnoException
+    if (code !== 'ENOENT') notify(`warning: --pid-file still names this process: ${message}`)
+  }
+}
 
 export default class NodeStart extends BaseCommand<typeof NodeStart> {
   static override summary = 'Start cluster roles and keep them running until stopped.'
@@ -119,6 +133,8 @@ A partition server keeps the node id of its data directory; a new server gets th
     }),
   }
 
+  #releasePidFile = () => {}
+
   async run() {
     this.refuseDryRun(sentence`vearchctl config lint and vearchctl node preflight check the file and the machine`)
     const roles = this.#roles()
@@ -126,26 +142,24 @@ A partition server keeps the node id of its data directory; a new server gets th
     if (this.flags.preflight !== undefined && roles.includes('ps')) await this.#preflight()
     if (this.flags.detach) return this.#startInBackground()
     const {tellFailure, tellReady} = await import('../../src/admin/topics/nodes/start-detached.js')
-    const pidFile = this.flags['pid-file'] ?? null
     try {
-      const started = await this.#start(who, pidFile)
+      const started = await this.#start(who)
       tellReady(process.env, started.node.ready)
       const unit = new SystemdUnit(this.env, process.env)
       unit.ready()
-      return this.#serving(started, pidFile, unit)
+      return this.#serving(started, unit)
     } catch (thrown) {
+      this.#releasePidFile()
       tellFailure(process.env, thrown)
       throw thrown
     }
   }
 
-  async #start(who: Pick<StartRequest, 'roles' | 'nodeId' | 'servers'>, pidFile: string | null) {
+  async #start(who: Pick<StartRequest, 'roles' | 'nodeId' | 'servers'>) {
     const number = workerNumber(process.env)
     if (number !== null) endWithStarter()
     const signals = new StopSignals()
-    // If the node runs already, the file is that of the running process.
-    const formerPid = pidFile === null ? null : await this.#pidIn(pidFile)
-    if (pidFile !== null) await writePrivately(pidFile, `${process.pid}\n`)
+    const keepPidFile = await this.#takePidFile()
     const request = {
       ...who,
       ...this.#startPlace(),
@@ -172,15 +186,30 @@ A partition server keeps the node id of its data directory; a new server gets th
       onWait: (wait: NodeWait) => showProgress(waitLines(wait, this.words, translated)),
       onRestartAsked: () => signals.askForRestart(),
     }
-    try {
-      const node = await this.#startNode(request, hooks)
-      signals.whenStarted()
-      if (formerPid !== null) await this.#warnOfOtherServer(Number(formerPid))
-      return {node, signals}
-    } catch (thrown) {
-      if (pidFile !== null)
-        await (formerPid === null ? this.env.disk.remove(pidFile) : writePrivately(pidFile, formerPid))
-      throw thrown
+    const node = await this.#startNode(request, hooks)
+    signals.whenStarted()
+    await keepPidFile()
+    return {node, signals}
+  }
+
+  /**
+   * Writes the file, and returns what to call when the node has started. Until then, the file may be that of a process that runs the
+   * node already, so a start that fails or is interrupted puts its text back.
+   */
+  async #takePidFile(): Promise<() => Promise<void>> {
+    const file = this.flags['pid-file']
+    if (file === undefined) return async () => {}
+    let former = await this.#pidIn(file)
+    this.#releasePidFile = () => {
+      process.off('exit', this.#releasePidFile)
+      releasePidFile(file, former)
+    }
+    process.on('exit', this.#releasePidFile)
+    await writePrivately(file, `${process.pid}\n`)
+    return async () => {
+      const other = former
+      former = null
+      if (other !== null) await this.#warnOfOtherServer(Number(other))
     }
   }
 
@@ -224,11 +253,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     return ['node', 'start', ...withoutFlags(this.argv, without)]
   }
 
-  #serving(
-    {node, signals}: {node: StartedNode; signals: StopSignals},
-    pidFile: string | null,
-    unit: SystemdUnit,
-  ): Result<ReadyNode> {
+  #serving({node, signals}: {node: StartedNode; signals: StopSignals}, unit: SystemdUnit): Result<ReadyNode> {
     const afterwards = async () => {
       const end = await Promise.race([signals.first, node.failed])
       unit.stopping()
@@ -237,7 +262,7 @@ A partition server keeps the node id of its data directory; a new server gets th
       const stopped = node.stop().then(() => 'stopped' as const)
       const outcome = await (hasDeadline ? Promise.race([stopped, this.#stopDeadline()]) : stopped)
       signals.release()
-      if (pidFile !== null) await this.#removeIfOwn(pidFile)
+      this.#releasePidFile()
       if (typeof end !== 'string') throw end
       if (outcome === 'late') {
         this.#tell('stopped immediately, because the orderly stop took too long; acknowledged writes are on disk')
@@ -247,11 +272,6 @@ A partition server keeps the node id of its data directory; a new server gets th
       if (signals.isRestart) this.#startAgain()
     }
     return {...readyResult(node.ready), afterwards}
-  }
-
-  /** The next server may have written the file already. */
-  async #removeIfOwn(pidFile: string): Promise<void> {
-    if (Number(await this.#pidIn(pidFile).catch(() => null)) === process.pid) await this.env.disk.remove(pidFile)
   }
 
   /** Unlike `sleep`, this does not keep the process alive. */

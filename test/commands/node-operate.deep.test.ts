@@ -4,8 +4,9 @@
  */
 import {mkdir, readdir, readFile, writeFile} from 'node:fs/promises'
 import {join} from 'node:path'
-import {afterAll, beforeAll, describe, expect, test} from 'vitest'
-import {TestCluster} from '../harness/cluster.js'
+import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest'
+import {exitCode} from '../../src/errors/codes.js'
+import {NodeProcess, TestCluster} from '../harness/cluster.js'
 import {freePorts} from '../harness/etcd.js'
 import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
@@ -266,6 +267,24 @@ describe('node start --detach', () => {
     await writeFile(another, `${pid}\n`)
     expect((await stop(another)).code).toBe(3)
     expect((await run('node', 'stop', '1', '--pid-file', another)).code).toBe(2)
+  })
+
+  test.each([null, '1\n'])('a start that is interrupted leaves the pid file as it was: %j', async (former) => {
+    const [file, alone] = [join(cluster.directory, 'interrupted.pid'), join(cluster.directory, 'alone.toml')]
+    // Nothing listens at these ports, so the server waits for its master.
+    const unused = await freePorts(8)
+    const like = await readFile(conf, 'utf8')
+    await writeFile(
+      alone,
+      like.replace(/(?<=^(?:api|etcd_client|rpc|raft_\w+)_port = )\d+/gm, () => `${unused.pop()}`),
+    )
+    if (former !== null) await writeFile(file, former)
+    const text = () => readFile(file, 'utf8').catch(() => null)
+    const waiting = new NodeProcess('ps', ['ps', '--conf', alone, '--pid-file', file])
+    waiting.start()
+    onTestFinished(async () => void (await waiting.end('SIGKILL')))
+    await until('the file names the process', async () => ![former, ''].includes(await text()))
+    expect([await waiting.end('SIGTERM'), await text()]).toEqual([exitCode.interrupted, former])
   })
 
   test('does not use another kind of file as its pid file', async () => {
