@@ -54,6 +54,15 @@ test('a restart refuses others that are not forced, until it is killed', async (
   await until('the lock has ended', async () => !(await isLocked()), 30_000)
 })
 
+test('a restart succeeds if a supervisor starts the server first', async () => {
+  const {cluster, confs} = await startCluster(3)
+  const supervised = cluster.servers[0]?.process
+  void supervised?.exited().then(() => supervised.start())
+  const restart = await runProcess(['node', 'restart', `${confs[0]}`, '-y', ...at(confs[0])])
+  expect(restart).toMatchObject({code: 0})
+  expect((await runCli(['health', '--wait', 'ok', ...at(cluster.conf)])).code).toBe(0)
+})
+
 test('only the server whose turn it is in a rolling restart may be stopped, and that outdates a turn in flight', async () => {
   const {cluster, confs} = await startCluster(3)
   const client = etcdClient(`${cluster.masters[0]?.etcd}`)

@@ -13,7 +13,7 @@ import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-wor
 import {assertOwnData} from '../../../env/process/data-owner.js'
 import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
-import {CodedError, configError, misuse, refused} from '../../../errors/coded-error.js'
+import {CodedError, configError, isError, misuse, refused} from '../../../errors/coded-error.js'
 import {readIdentity} from '../../../ps/server/node-identity.js'
 import {mayKill, restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {killCommand, startsSeveral} from '../../diagnosis/remedies/start-commands.js'
@@ -209,7 +209,8 @@ export async function restartNodes(
     await stopNode(session, writer, process)
     await writer.request({action: 'node restart', request: start.words.map(shellWord).join(' ')}, () =>
       startInBackground(session.env, start, session.signal).catch((thrown: unknown) => {
-        if (!session.signal.aborted) throw thrown
+        // A supervisor or a rolling restart may have started the server first.
+        if (!session.signal.aborted && !isError(thrown, 'DATA_DIR_LOCKED')) throw thrown
       }),
     )
     if (await comesBack(session, node, waitHealthy ? isHealthy : isServing))
