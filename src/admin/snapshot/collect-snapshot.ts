@@ -268,3 +268,26 @@ export async function collectUntil(
     await session.env.clock.sleep(everyMs, session.signal)
   }
 }
+
+/**
+ * Takes snapshots until `look` returns a result, or the session ends; then it returns null. An outage of the metadata does not end
+ * the wait, because it may be what the command waits out.
+ */
+export async function pollSnapshots<Found>(
+  session: Session,
+  look: (snapshot: ClusterSnapshot) => Found | null | Promise<Found | null>,
+  onOutage = () => {},
+): Promise<Found | null> {
+  const {env, signal} = session
+  while (!signal.aborted) {
+    try {
+      const found = await look(await collectSnapshot(session))
+      if (found !== null) return found
+    } catch (thrown) {
+      if (isError(thrown, 'META_UNREACHABLE')) onOutage()
+      else if (!signal.aborted) throw thrown
+    }
+    await env.clock.sleep(everyMs, signal).catch(() => {})
+  }
+  return null
+}

@@ -23,7 +23,7 @@ import {readConfig} from '../../session/config/read-config.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
 import {type ClusterSnapshot, isAlive} from '../../snapshot/cluster-snapshot.js'
-import {collectSnapshot, collectUntil} from '../../snapshot/collect-snapshot.js'
+import {collectSnapshot, collectUntil, pollSnapshots} from '../../snapshot/collect-snapshot.js'
 import {awaitsLeader, hasReport, heldBy, leadersByNode} from '../../snapshot/replica-facts.js'
 import {partitionHealth} from '../../snapshot/states/partition-health.js'
 import {objectionsToStop} from '../restart/restart-move.js'
@@ -51,8 +51,6 @@ export interface RestartedNode {
   readonly conf: string
   readonly ms: number
 }
-
-const everyMs = 250
 
 /**
  * Groups the servers that may be down together. Each name is a node id or a configuration file. Errors: NOT_FOUND if a server does
@@ -203,6 +201,7 @@ export async function restartNodes(
 ): Promise<Listing<RestartedNode>> {
   const rows: RestartedNode[] = []
   const total = groups.flat().length
+  const isBack = waitHealthy ? isHealthy : isServing
   const restart = async ({conf, start, node, process}: Restart, done: number): Promise<RestartedNode> => {
     const {clock} = session.env
     const startedAtMs = clock.nowMs()
@@ -213,8 +212,9 @@ export async function restartNodes(
         if (!session.signal.aborted && !isError(thrown, 'DATA_DIR_LOCKED')) throw thrown
       }),
     )
-    if (await comesBack(session, node, waitHealthy ? isHealthy : isServing))
+    if (await pollSnapshots(session, (snapshot) => isBack(snapshot, node) || null))
       return {node, conf, ms: Math.round(clock.nowMs() - startedAtMs)}
+    session.options.interrupt.throwIfAborted()
     const detail = `node ${node} was restarted but is not healthy yet; ${done} of ${total} servers are done`
     const hint = `vearchctl why node ${node}; see also the log of the node`
     throw new CodedError('NOT_YET', detail, {outcome: 'unknown', hint})
@@ -236,21 +236,6 @@ async function refuseLoss(session: Session, group: readonly Restart[], forced: r
   const against = (snapshot: ClusterSnapshot) => objectionsToStop(snapshot, group.map(nodeOf))
   const objections = against(await collectUntil(session, (snapshot) => against(snapshot).length === 0))
   overrule(proposal('node restart', [], {objections}), forced)
-}
-
-/** False if the command times out first. */
-async function comesBack(session: Session, node: NodeId, isBack: typeof isServing): Promise<boolean> {
-  const {signal, env, options} = session
-  while (!signal.aborted) {
-    const snapshot = await collectSnapshot(session).catch((thrown: unknown) => {
-      if (!signal.aborted) throw thrown
-      return null
-    })
-    if (snapshot !== null && isBack(snapshot, node)) return true
-    await env.clock.sleep(everyMs, signal).catch(() => {})
-  }
-  options.interrupt.throwIfAborted()
-  return false
 }
 
 function isServing(snapshot: ClusterSnapshot, node: NodeId): boolean {

@@ -8,7 +8,7 @@ import type {RestartStep, RollingRestart} from '../../../entity/routine.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {runShell} from '../../../env/process/shell.js'
-import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, isError, refused} from '../../../errors/coded-error.js'
 import {healthOf} from '../../diagnosis/health/health.js'
 import {partitionsLostWithout} from '../../diagnosis/remedies/stop-objections.js'
 import {type Message, texts} from '../../messages/message.js'
@@ -19,7 +19,7 @@ import type {StoredRecord} from '../../session/records/metadata.js'
 import {asWritten, restartIn} from '../../session/records/metadata-reader.js'
 import type {Session} from '../../session/session.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
-import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
+import {collectSnapshot, pollSnapshots} from '../../snapshot/collect-snapshot.js'
 import type {PreparedAction} from '../nodes/prepared-action.js'
 import {type ClusterProcess, clusterProcesses, processOfStep} from './cluster-processes.js'
 import {dueSteps, hasRestarted, nextMove, objectionsTo, waitingForHealth} from './restart-move.js'
@@ -29,7 +29,6 @@ const say = texts({
 })
 
 const action = 'node restart --all'
-const everyMs = 500
 
 export interface ClusterRestartOptions {
   /** Only processes of other versions are restarted, and must return with this one; null restarts all. */
@@ -129,19 +128,14 @@ class ClusterRestart {
 
   /** Errors: CANCELED; NOT_YET at the timeout; GUARD_FAILED. */
   async run(): Promise<Listing<RestartedClusterProcess>> {
-    const {signal, env} = this.session
-    while (!signal.aborted) {
-      try {
-        const warnings = await this.#advance(await collectSnapshot(this.session))
-        if (warnings !== null) return {rows: this.#rows, source: null, warnings}
-      } catch (thrown) {
-        // The metadata is away while a master restarts, and another may have written the record first.
-        const {errorName, retryable} = toCodedError(thrown)
-        if (errorName === 'META_UNREACHABLE') this.#say(waitingForHealth)
-        else if (!signal.aborted && !(errorName === 'GUARD_FAILED' && retryable)) throw thrown
-      }
-      await env.clock.sleep(everyMs, signal).catch(() => {})
-    }
+    const advance = (snapshot: ClusterSnapshot) =>
+      this.#advance(snapshot).catch((thrown: unknown) => {
+        // Another may have written the record first.
+        if (isError(thrown, 'GUARD_FAILED') && thrown.retryable) return null
+        throw thrown
+      })
+    const warnings = await pollSnapshots(this.session, advance, () => this.#say(waitingForHealth))
+    if (warnings !== null) return {rows: this.#rows, source: null, warnings}
     const errorName = this.session.options.interrupt.aborted ? 'CANCELED' : 'NOT_YET'
     const [detail, hint] = this.record.forced
       ? [
