@@ -6,9 +6,7 @@ import {type Message, texts} from '../messages/message.js'
 import type {Session} from '../session/session.js'
 import type {Step} from './plan.js'
 
-const say = texts({
-  'plan.waits': 'partition {partition}: {at}, waiting for {waitsFor}',
-})
+const say = texts({'plan.waits': 'partition {partition}: {at}, waiting for {waitsFor}'})
 
 const everyMs = 1_000
 

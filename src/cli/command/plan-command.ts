@@ -30,9 +30,7 @@ import {planView} from '../views/plan-view.js'
 import {appliedView, planHistoryView} from '../views/step-view.js'
 import {BaseCommand} from './base-command.js'
 
-const planText = texts({
-  'change.otherPlan': 'the cluster changed; a new plan would be: {steps}',
-})
+const planText = texts({'change.otherPlan': 'the cluster changed; a new plan would be: {steps}'})
 
 /** Enough to copy a replica. If a plan takes longer, the command says how to continue it. */
 const planTimeoutMs = 600_000

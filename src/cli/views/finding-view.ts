@@ -8,10 +8,7 @@ import {getOrMake} from '../../entity/maps.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {fieldColumns, type Tone, tonedColumn, type View, viewOf, wideColumns} from '../output/view.js'
 
-const say = texts({
-  'doctor.sources': 'Checked sources: {sources}',
-  'doctor.repair': 'To repair it: {command}',
-})
+const say = texts({'doctor.sources': 'Checked sources: {sources}', 'doctor.repair': 'To repair it: {command}'})
 
 const tones: Readonly<Record<Severity, Tone | null>> = {critical: 'bad', warning: 'uncertain', note: null}
 

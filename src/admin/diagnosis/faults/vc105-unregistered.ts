@@ -2,9 +2,7 @@ import {texts} from '../../messages/message.js'
 import {holdersOf, running, servingPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck, evidence, ofPartition, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC105: 'the space lists it, but {key} does not exist[; data is on {nodes|node|nodes} {nodes}]',
-})
+const say = texts({VC105: 'the space lists it, but {key} does not exist[; data is on {nodes|node|nodes} {nodes}]'})
 
 export const vc105 = doctorCheck({
   code: 'VC105',

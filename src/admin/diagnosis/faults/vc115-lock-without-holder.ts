@@ -2,10 +2,7 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {doctorCheck, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC115: 'its lease {lease} has expired',
-  'VC115.noLease': 'it has no lease, so it never expires',
-})
+const say = texts({VC115: 'its lease {lease} has expired', 'VC115.noLease': 'it has no lease, so it never expires'})
 
 export const vc115 = doctorCheck({
   code: 'VC115',

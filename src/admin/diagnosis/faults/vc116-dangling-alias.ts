@@ -5,9 +5,7 @@ import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {lostSpaces, spacesWithoutDb} from '../../snapshot/replica-facts.js'
 import {doctorCheck, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC116: 'space {target} does not exist',
-})
+const say = texts({VC116: 'space {target} does not exist'})
 
 export const vc116 = doctorCheck({
   code: 'VC116',

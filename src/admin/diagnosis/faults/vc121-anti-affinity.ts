@@ -5,9 +5,7 @@ import {servingPartitions} from '../../snapshot/replica-facts.js'
 import {doctorCheck, ofPartition, recordEvidence} from '../finding.js'
 import {labelNames, labelOf} from '../placement/candidates.js'
 
-const say = texts({
-  VC121: 'the replicas on nodes {nodes} share {name} {label}',
-})
+const say = texts({VC121: 'the replicas on nodes {nodes} share {name} {label}'})
 
 export const vc121 = doctorCheck({
   code: 'VC121',

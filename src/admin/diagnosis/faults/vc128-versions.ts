@@ -1,9 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {doctorCheck, type Evidence, evidence, ofCluster, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC128: 'versions in use: {versions}',
-})
+const say = texts({VC128: 'versions in use: {versions}'})
 
 export const vc128 = doctorCheck({
   code: 'VC128',

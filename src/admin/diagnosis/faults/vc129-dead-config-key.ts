@@ -2,9 +2,7 @@ import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {doctorCheck, evidence} from '../finding.js'
 
-const say = texts({
-  VC129: '{text}; {hint}',
-})
+const say = texts({VC129: '{text}; {hint}'})
 
 export const vc129 = doctorCheck({
   code: 'VC129',

@@ -1,10 +1,7 @@
 import {texts} from '../../messages/message.js'
 import {doctorCheck, evidence, ofCluster} from '../finding.js'
 
-const say = texts({
-  VC131: 'last backup from this machine: {at}',
-  'VC131.never': 'never backed up from this machine',
-})
+const say = texts({VC131: 'last backup from this machine: {at}', 'VC131.never': 'never backed up from this machine'})
 
 const ageMaxMs = 24 * 3_600_000
 

@@ -3,9 +3,7 @@ import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {doctorCheck, ofSpace, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC132: 'it has {has} {has|partition|partitions} instead of {wanted}',
-})
+const say = texts({VC132: 'it has {has} {has|partition|partitions} instead of {wanted}'})
 
 export const vc132 = doctorCheck({
   code: 'VC132',

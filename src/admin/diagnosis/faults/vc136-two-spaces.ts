@@ -2,9 +2,7 @@ import {texts} from '../../messages/message.js'
 import {spaceName} from '../../snapshot/cluster-snapshot.js'
 import {doctorCheck, ofPartition, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC136: 'listed by several spaces: {spaces}[; it belongs to {owner}]',
-})
+const say = texts({VC136: 'listed by several spaces: {spaces}[; it belongs to {owner}]'})
 
 export const vc136 = doctorCheck({
   code: 'VC136',

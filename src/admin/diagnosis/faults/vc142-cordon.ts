@@ -2,9 +2,7 @@ import {texts} from '../../messages/message.js'
 import {replicasByNode} from '../../snapshot/replica-facts.js'
 import {doctorCheck, ofNode, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC142: 'it gets no new replicas since {since}[ ({reason})], and no replica is being moved off it',
-})
+const say = texts({VC142: 'it gets no new replicas since {since}[ ({reason})], and no replica is being moved off it'})
 
 export const vc142 = doctorCheck({
   code: 'VC142',

@@ -2,9 +2,7 @@ import {elapsedText, texts} from '../../messages/message.js'
 import {serverSymptoms} from '../../snapshot/states/symptoms.js'
 import {doctorCheck, evidence, type Found, ofPartition} from '../finding.js'
 
-const say = texts({
-  VC170: 'the scrub of node {node} found {ago} ago: {detail}',
-})
+const say = texts({VC170: 'the scrub of node {node} found {ago} ago: {detail}'})
 
 export const vc170 = doctorCheck({
   code: 'VC170',

@@ -3,9 +3,7 @@ import {texts} from '../../messages/message.js'
 import {restartIn} from '../../session/records/metadata-reader.js'
 import {doctorCheck, ofCluster, recordEvidence} from '../finding.js'
 
-const say = texts({
-  VC180: 'the rolling restart has been at step {at} of {of}[ ({name})] since {since}',
-})
+const say = texts({VC180: 'the rolling restart has been at step {at} of {of}[ ({name})] since {since}'})
 
 const stepMsMax = 900_000
 

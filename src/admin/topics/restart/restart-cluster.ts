@@ -24,9 +24,7 @@ import type {PreparedAction} from '../nodes/prepared-action.js'
 import {type ClusterProcess, clusterProcesses, processOfStep} from './cluster-processes.js'
 import {dueSteps, hasRestarted, nextMove, objectionsTo, waitingForHealth} from './restart-move.js'
 
-const say = texts({
-  'restart.step': '{at}/{of} restarting {name}',
-})
+const say = texts({'restart.step': '{at}/{of} restarting {name}'})
 
 const action = 'node restart --all'
 
