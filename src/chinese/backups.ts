@@ -70,4 +70,8 @@ export const backupsChinese = {
     '归档的日志已损坏：请选择更早的 --at，或省略它',
   'its schedule has made no backup since {at}': '其备份计划自 {at} 起没有产生备份',
   'its log has not been shipped since {at}[: {error}]': '其日志自 {at} 起没有归档[：{error}]',
+  'its backup {version} to {place} did not complete[: {error}]': '其到 {place} 的备份 {version} 没有完成[：{error}]',
+  'the last backup did not complete': '最近一次备份没有完成',
+  'A backup that is not part of a schedule has failed in the last day, or its master has stopped. The cluster does not repeat it, so make it again. Earlier backups are not affected.':
+    '一个不属于备份计划的备份在最近一天内失败，或其 master 已停止。集群不会重试，请重新备份。更早的备份不受影响。',
 }

@@ -8,7 +8,7 @@ import type {DirectoryStorage} from '../../src/entity/backup.js'
 import {ownerOf, slotBounds, slotOf} from '../../src/entity/slot.js'
 import {TestCluster} from '../harness/cluster.js'
 import {etcdClient} from '../harness/etcd-client.js'
-import {runCli} from '../harness/run-cli.js'
+import {runCli, runJson} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {
   backupEnd,
@@ -191,6 +191,8 @@ describe('a process is killed in the middle', () => {
     await beginRestore(cluster, 'third', s3.storage, {source_space_name: 'items'})
     await beginRestore(cluster, 'unwanted', s3.storage, {source_space_name: 'items'})
     await held.reached
+    const findings = async () => (await runJson(['doctor', 'VC176', '--conf', cluster.conf])).body.data
+    expect(await findings()).toEqual([])
     const [master] = cluster.masters
     await master?.process.end('SIGKILL')
     held.release()
@@ -205,12 +207,14 @@ describe('a process is killed in the middle', () => {
     const failed = {status: 'failed', error: expect.stringContaining('send the request again'), interrupted: true}
     expect(await backupEnd(cluster, 'items', begun)).toMatchObject(failed)
     expect(await restoreEnd(cluster, 'third')).toMatchObject(failed)
+    expect(await findings()).toMatchObject([{next: 'vearchctl backup create db/items --to STORAGE'}])
     expect([...s3.objects.keys()].some((key) => key.endsWith(`${begun.version_id}/backup.json`))).toBe(false)
     const spaces = async () =>
       (await cluster.ask<{space_name: string}[]>('GET', '/dbs/db/spaces')).map((one) => one.space_name)
     await until('the half space is gone', async () => !(await spaces()).includes('third'), 60_000)
     const again = await beginBackup(cluster, 'items', s3.storage, {version_id: begun.version_id})
     expect(await backupEnd(cluster, 'items', again)).toMatchObject({...completed, version_id: begun.version_id})
+    expect(await findings()).toEqual([])
     await beginRestore(cluster, 'third', s3.storage, {source_space_name: 'items'})
     expect(await restoreEnd(cluster, 'third')).toMatchObject({...completed, version_id: begun.version_id})
     expect(await digests(cluster, 'third')).toEqual(await digests(cluster, 'items'))

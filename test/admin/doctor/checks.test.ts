@@ -106,6 +106,12 @@ const scheduled = (change: object): Change => {
   return (cluster) => cluster.records.set(keys.scheduledBackups('web', 'img'), {...state, ...recent, ...change})
 }
 
+const lastBackup = (change: object): Change => {
+  const task = {db_name: 'web', space_name: 'img', version_id: '7', place: '/b', claim: 'gone', changed: nowMs / 1_000}
+  return (cluster) =>
+    cluster.records.set(keys.backupTask('backup', 'web', 'img'), {...task, status: 'failed', ...change})
+}
+
 const rows: readonly Row[] = [
   [
     'two of three replicas down',
@@ -1007,6 +1013,21 @@ const rows: readonly Row[] = [
       scheduled(change),
       ['space web/img'],
       ['ones in time', scheduled({})],
+    ],
+  ),
+  ...Object.entries({
+    'is complete': {status: 'completed'},
+    'was cancelled': {cancelled: true},
+    'failed two days ago': {changed: nowMs / 1_000 - 2 * 86_400},
+    'belongs to a schedule': {version_id: '20270105120000-auto'},
+    'is of a deleted space': {space_name: 'gone'},
+  }).map(
+    ([near, change]): Row => [
+      'a backup that failed',
+      'VC176',
+      lastBackup({}),
+      ['space web/img'],
+      [`one that ${near}`, lastBackup(change)],
     ],
   ),
   [
