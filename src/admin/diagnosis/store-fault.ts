@@ -70,11 +70,7 @@ export function storeFault(
   const origin = first === undefined || config === null ? null : originOf(first, config)
   const tlsKey = config?.config?.tls?.metadata ? 'tls.metadata' : null
   const parameters = {endpoints, master: host?.name ?? null, origin, tlsKey}
-  return {
-    message: say(id, {...parameters, next: null}),
-    advice: say(id, {...parameters, next}),
-    next,
-  }
+  return {message: say(id, {...parameters, next: null}), advice: say(id, {...parameters, next}), next}
 }
 
 /** The key of the port in the file, for example `masters[0].etcd_client_port (cluster.toml, line 12)`. */

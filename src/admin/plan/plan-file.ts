@@ -18,9 +18,7 @@ export async function writePlan(disk: Pick<Disk, 'exists'>, path: string, plan: 
 export async function readFindings(disk: Disk, path: string): Promise<readonly FindingName[]> {
   const rows = objectOrNull(await readText(disk, path))?.data
   if (Array.isArray(rows) && rows.every(isFindingName)) return rows
-  throw paramError(sentence`${path} does not contain findings`, {
-    hint: 'create the file with vearchctl doctor --json',
-  })
+  throw paramError(sentence`${path} does not contain findings`, {hint: 'create the file with vearchctl doctor --json'})
 }
 
 function isFindingName(row: unknown): row is FindingName {

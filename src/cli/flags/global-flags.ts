@@ -13,10 +13,7 @@ export const languages = ['en', 'zh'] as const
 export type Language = (typeof languages)[number]
 
 /** A list of words, separated by commas. */
-export const list = custom<string[]>({
-  parse: async (text) => partsOf(text),
-  helpValue: 'A,B',
-})
+export const list = custom<string[]>({parse: async (text) => partsOf(text), helpValue: 'A,B'})
 
 const partsOf = (text: string) => text.split(',').filter((part) => part !== '')
 

@@ -44,10 +44,7 @@ export const spaceHealthView = viewOf<SpaceHealthRow>('status', {
 
 export const settingView = viewOf<{readonly key: string; readonly value: unknown}>('key', fieldColumns('key', 'value'))
 
-export const aliasView = viewOf<AliasRow>('name', {
-  ...fieldColumns('name', 'db', 'space'),
-  revision,
-})
+export const aliasView = viewOf<AliasRow>('name', {...fieldColumns('name', 'db', 'space'), revision})
 
 export const userView = viewOf<UserRow>('name', {
   ...fieldColumns('name', 'role'),

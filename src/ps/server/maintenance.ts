@@ -187,11 +187,7 @@ export class Maintenance {
     const now = env.clock.nowMs()
     if (now - this.#expiredAt < expiryMs) return
     this.#expiredAt = now
-    const limits = {
-      nowMs: env.clock.wallMs(),
-      days: config.ps.quarantine_days,
-      isLogWhole: damage?.isHealed ?? true,
-    }
+    const limits = {nowMs: env.clock.wallMs(), days: config.ps.quarantine_days, isLogWhole: damage?.isHealed ?? true}
     const old = (await bySpace(env.disk, await this.quarantinedData())).flatMap((data) => expired(data, limits))
     if (old.length > 0) await this.clearQuarantine(old.map(({directory}) => directory))
   }

@@ -95,9 +95,7 @@ function replicas(snapshot: ClusterSnapshot, observed: ObservedPartition, {space
     if (record === undefined) return cause(say('placement.replica.gone', {node}))
     const cordon = snapshot.metadata.cordons.get(node)
     if (cordon !== undefined) {
-      return cause(say('placement.replica.cordoned', {node}), {
-        evidence: [recordEvidence(cordon, {...cordon.value})],
-      })
+      return cause(say('placement.replica.cordoned', {node}), {evidence: [recordEvidence(cordon, {...cordon.value})]})
     }
     if (record.value.deleted_file !== undefined) return nodeCause(snapshot, node)
     const isEligible = eligibleServers([record.value], {resourceName, dbServers, cordoned: new Set()}).length > 0

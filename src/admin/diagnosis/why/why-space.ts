@@ -102,9 +102,7 @@ export function spaceToExplain(snapshot: ClusterSnapshot, wanted: string): Store
   if (first === undefined) throw new CodedError('SPACE_NOT_EXIST', wanted, {hint: 'vearchctl space list'})
   if (exact === undefined && found.length > 1) {
     const names = found.map(({value}) => spaceName(snapshot, value)).join(', ')
-    throw paramError(sentence`${wanted} is ambiguous: ${names}`, {
-      hint: sentence`write it as DB/SPACE`,
-    })
+    throw paramError(sentence`${wanted} is ambiguous: ${names}`, {hint: sentence`write it as DB/SPACE`})
   }
   return exact ?? first
 }
