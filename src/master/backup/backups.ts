@@ -155,7 +155,8 @@ export class Backups {
     const {storage, isFull, bytesPerSecond} = request
     const asked = {storage, source, mark: schemaKey(name), isFull, ...withoutUndefined({bytesPerSecond})}
     const blocks = blocksIn(openObjectStore(storage, {...this.env, signal: call.signal}), name)
-    const current = async () => (await rereadSpace(this.dependencies, begun, call)).value
+    const reread = () => rereadSpace(this.dependencies, begun, call)
+    const current = async () => (await task.persistently('the metadata', call, reread)).value
     let uneven: string[] = []
     for (let round = 1; round <= roundsMax; round++) {
       const space = await current()
