@@ -8,14 +8,14 @@ import {stringifyJson} from '../../entity/json.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Server} from '../../entity/server.js'
 import {CodedError, notFound, refused} from '../../errors/coded-error.js'
-import {requireAlive} from '../diagnosis/placement/guards.js'
+import {isBeingFilled, requireAlive} from '../diagnosis/placement/guards.js'
 import {unknownNode} from '../session/node-calls.js'
 import type {CordonRecord} from '../session/records/metadata.js'
 import {type ClusterSnapshot, isAlive} from '../snapshot/cluster-snapshot.js'
 import {isChanging} from '../snapshot/observed-partition.js'
 import {leadersByNode} from '../snapshot/replica-facts.js'
 import {blockedBy, type Plan} from './plan.js'
-import {type DraftOptions, flagsText, isBeingFilled, PlanDraft} from './plan-draft.js'
+import {type DraftOptions, flagsText, PlanDraft} from './plan-draft.js'
 
 type Options = Pick<DraftOptions, 'force'>
 type EmptyOptions = Options & {readonly to?: NodeId | null}

@@ -11,6 +11,7 @@ import {
   guardReplicaSet,
   type ReplicaSetChange,
   requireAlive,
+  requireFilled,
 } from '../diagnosis/placement/guards.js'
 import type {Message} from '../messages/message.js'
 import {requireCapability} from '../session/product/capabilities.js'
@@ -187,11 +188,8 @@ export class PlanDraft {
 
   #changeable(partition: PartitionId) {
     const found = this.observed(partition)
-    if (!isBeingFilled(found.observed)) return found
-    throw refused(
-      sentence`partition ${partition}: it is still being filled; repeat this afterwards`,
-      'vearchctl tasks list',
-    )
+    requireFilled(found.observed)
+    return found
   }
 
   /** `without`: a replica that counts as removed already. */
@@ -252,9 +250,4 @@ export function noServer(partition: PartitionId): never {
 
 export function noNextLeader(partition: PartitionId): never {
   throw refused(sentence`partition ${partition}: no other replica is up that could become leader`)
-}
-
-/** The masters change neither replicas nor leader of a new partition until its space lists it. */
-export function isBeingFilled({listing}: ObservedPartition): boolean {
-  return listing !== null && listing.position >= listing.space.value.partitions.length
 }

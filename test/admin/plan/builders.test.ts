@@ -301,6 +301,8 @@ test.each<[string, Change, Build, RegExp[], string[]]>([
     (cluster) => {
       cluster.editSpace({version: 1, enabled: false})
       for (const node of [1, 2, 3]) cluster.raft(node, 1, {Leader: 0, Replicas: {}})
+      for (const node of [1, 2, 3]) cluster.dropReplica(node, 2)
+      cluster.records.delete(keys.partition(partitionId(2)))
     },
     (snapshot) => planDrain(snapshot, n(3)),
     [/^partition 1: it is still being filled/, /^partition 2: it is still being filled/],

@@ -34,8 +34,7 @@ export function guardReplicaSet(
   const {id} = observed
   const why = `vearchctl why partition ${id}`
   if (observed.listing === null) throw refused(sentence`partition ${id} belongs to no space`, why)
-  if (isBeingCreated(observed.listing.space.value))
-    throw refused(sentence`partition ${id}: it is still being filled; repeat this afterwards`, 'vearchctl tasks list')
+  requireFilled(observed)
   if (add !== undefined && replicas.includes(add))
     throw refused(sentence`partition ${id} already has a replica on node ${add}`, sentence`nothing to do`)
   if (remove !== undefined && !replicas.includes(remove))
@@ -109,4 +108,15 @@ export function requireAlive(snapshot: ClusterSnapshot, node: NodeId): void {
 
 function forcible(guard: ForcibleGuard, detail: string): CodedError {
   return new CodedError('GUARD_FAILED', detail, {hint: sentence`to override: --force=${guard}`, facts: {guard}})
+}
+
+/** The masters change neither replicas nor leader of a new partition until its space is created and lists it. */
+export function isBeingFilled({listing}: ObservedPartition): boolean {
+  if (listing === null) return false
+  return isBeingCreated(listing.space.value) || listing.position >= listing.space.value.partitions.length
+}
+
+export function requireFilled(observed: ObservedPartition): void {
+  const detail = sentence`partition ${observed.id}: it is still being filled; repeat this afterwards`
+  if (isBeingFilled(observed)) throw refused(detail, 'vearchctl tasks list')
 }

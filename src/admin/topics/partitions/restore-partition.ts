@@ -11,15 +11,15 @@ import {isUnderWay, type ReplicaChange} from '../../../entity/replica-change.js'
 import {damagedLog, type PartitionInfo} from '../../../entity/report.js'
 import {type Sentence, sentence} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {identityOf, type Space} from '../../../entity/space.js'
+import {identityOf, isBeingCreated, type Space} from '../../../entity/space.js'
 import {CodedError, notFound, refused} from '../../../errors/coded-error.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {Candidates} from '../../diagnosis/placement/candidates.js'
+import {isBeingFilled, requireFilled} from '../../diagnosis/placement/guards.js'
 import {awaitsRestart} from '../../diagnosis/remedies/replica-commands.js'
 import {startCommand} from '../../diagnosis/remedies/server-commands.js'
 import {withPlacement} from '../../plan/placements.js'
-import {isBeingFilled} from '../../plan/plan-draft.js'
 import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
@@ -120,6 +120,7 @@ export async function preparePartitionRestore(
 /** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if it does not serve yet, or if its replicas are being changed and a majority of them is up. */
 function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
   const observed = listedPartition(snapshot, id)
+  if (isBeingCreated(observed.listing.space.value)) requireFilled(observed)
   if (isBeingFilled(observed)) {
     const name = spaceName(snapshot, observed.listing.space.value)
     const hint = shellCommand`vearchctl space partitions cancel ${name}`
