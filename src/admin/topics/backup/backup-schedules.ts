@@ -40,12 +40,12 @@ export async function scheduleRequest(
   settings: {readonly keep_seconds: number | undefined},
 ): Promise<MasterRequest> {
   const [name, path] = space === null ? [db, dbPath(db)] : [`${db}/${space}`, spacePath(db, space)]
-  const retentionOf = async (spaceName: string) => {
+  const scheduleOf = async (spaceName: string) => {
     const found = await meta?.get(meta.keys.backupSchedule(db, spaceName))
-    return found ? decodeRecord<BackupSchedule>(found.value).keep_seconds : null
+    return found ? decodeRecord<BackupSchedule>(found.value) : null
   }
-  const ofDb = await retentionOf(everySpace)
-  const before = (space === null ? null : await retentionOf(space)) ?? ofDb ?? 0
+  const [own, ofDb] = [await scheduleOf(space ?? everySpace), (await scheduleOf(everySpace))?.keep_seconds]
+  const before = own?.keep_seconds ?? ofDb ?? 0
   // The schedule of the db takes over from one that is removed.
   const after = storage === null ? (ofDb ?? before) : (settings.keep_seconds ?? keepSecondsDefault)
   const expiry = after < before ? `, and keep them for ${spanText(after)} instead of ${spanText(before)}` : ''
@@ -53,7 +53,8 @@ export async function scheduleRequest(
   const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs, isDestructive: after < before}
   if (storage === null) return {...common, step: `end the scheduled backups of ${name}${expiry}`, method: 'DELETE'}
   const [step, body] = [`schedule backups of ${name} to ${storage.address}${expiry}`, {...settings, ...storage.body}]
-  return {...common, step, method: 'PUT', body, after: settings, destination: storage.address}
+  const former = own && Object.fromEntries(Object.entries(own).filter(([key]) => key in settings))
+  return {...common, step, method: 'PUT', body, before: former, after: settings, destination: storage.address}
 }
 
 /** A row for each schedule, and for each space that the schedule of its db covers. */
