@@ -90,7 +90,8 @@ export function requireValidName(kind: Parameters<typeof nameFault>[0], name: st
 
 /** Throws a retryable error while the space is being created. */
 export function requireCreated(space: Space): void {
-  if (isBeingCreated(space)) throw paramError(`space:[${space.name}] is being created`, {retryable: true})
+  const advice = 'if it is being restored, vearchctl tasks list shows that, and tasks cancel ends it'
+  if (isBeingCreated(space)) throw paramError(`space:[${space.name}] is being created; ${advice}`, {retryable: true})
 }
 
 /** Looks the id up in the view, which nearly always has it. Only a miss costs a scan of the db's spaces. */

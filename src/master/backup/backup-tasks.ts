@@ -240,7 +240,8 @@ function stillRunning(kind: BackupTaskKind, task: BackupTask): CodedError {
 }
 
 function beingRemoved(db: string, space: string): CodedError {
-  return paramError(`a backup of db:[${db}] space:[${space}] is being deleted; try again after that`, {retryable: true})
+  const advice = 'try again after that, or in about a minute if the master that deletes it has died'
+  return paramError(`a backup of db:[${db}] space:[${space}] is being deleted; ${advice}`, {retryable: true})
 }
 
 type TaskState = Pick<

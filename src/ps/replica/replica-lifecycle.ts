@@ -347,7 +347,7 @@ export class ReplicaLifecycle {
     if (await isOutOfResources(host, files.root)) {
       throw new CodedError(
         'PARTITION_RESOURCE_EXHAUSTED',
-        `node ${host.nodeId} has too little free memory or disk space for partition ${id}`,
+        `node ${host.nodeId} has too little free memory or disk space for partition ${id}; see vearchctl doctor VC123`,
       )
     }
     const isJoining = joining !== null
