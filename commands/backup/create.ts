@@ -15,6 +15,7 @@ import {string} from '../../src/cli/parameters/args.js'
 import {boolean, string as text} from '../../src/cli/parameters/flags.js'
 import {backupTaskView} from '../../src/cli/views/document-backup-view.js'
 import {sentence, type Text} from '../../src/entity/sentence.js'
+import {isBeingCreated} from '../../src/entity/space.js'
 import {notFound} from '../../src/errors/coded-error.js'
 
 export default class BackupCreate extends BaseCommand<typeof BackupCreate> {
@@ -67,7 +68,10 @@ A directory must be shared by all masters and partition servers, at the same pat
     // Throws if the db does not exist.
     named((await listDbs(meta)).rows, ({name}) => name === db, {what: `db ${this.args.name}`, meta})
     const {rows} = await listSpaces(meta, db)
-    if (rows.length === 0) throw notFound(sentence`db ${db} has no spaces`)
-    return rows.map(({db, name}) => ({db, space: name}))
+    for (const {name} of rows.filter(({record}) => isBeingCreated(record)))
+      notify(this.words.say`space ${`${db}/${name}`} is still being restored or created, and is left out`)
+    const created = rows.filter(({record}) => !isBeingCreated(record))
+    if (created.length === 0) throw notFound(sentence`db ${db} has no spaces`)
+    return created.map(({db, name}) => ({db, space: name}))
   }
 }

@@ -52,7 +52,9 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const {requestPlan, sendRequests} = await import('../../src/admin/topics/entities/master-request.js')
     const at =
       this.flags.at === undefined ? undefined : Math.floor(requireTime(this.flags.at, this.env.clock.wallMs()) / 1_000)
-    const {db, wanted, present} = this.args.name.includes('/') ? this.#oneSpace() : await this.#wholeDb(store)
+    const {db, wanted, present, unfinished} = this.args.name.includes('/')
+      ? this.#oneSpace()
+      : await this.#wholeDb(store)
     const {rows: dbs} = await listDbs(await this.session.reading())
     const first = dbs.some(({name}) => name === db) ? [] : [{...createDb(db), action: 'backup restore'}]
     const tasks: RequestedTask[] = []
@@ -91,6 +93,8 @@ For a backup of another cluster, name that cluster with --of-cluster.`
           this.words,
         )
       }
+      if (at === undefined && rows.some((row) => row.version !== rows[0]?.version))
+        tell(sentence`the spaces come from backups of different times, and may include one that was deleted since`)
       const warnings = present.map(({name, record}) =>
         isBeingCreated(record)
           ? sentence`space ${`${db}/${name}`} is still being restored or created; see vearchctl tasks list`
@@ -104,7 +108,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
       return {
         rows,
         source: store.place,
-        warnings: [...older, ...warnings, ...refusals.map(({detail}) => detail)],
+        warnings: [...older, ...unfinished, ...warnings, ...refusals.map(({detail}) => detail)],
         view: backupTaskView,
       }
     })
@@ -112,7 +116,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
 
   #oneSpace(): Restored {
     const [source, space] = [spaceNamed(this.args.name), spaceNamed(this.flags.as ?? this.args.name)]
-    return {db: space.db, wanted: [{source, space}], present: []}
+    return {db: space.db, wanted: [{source, space}], present: [], unfinished: []}
   }
 
   /** Spaces that exist are left out, so the same command continues a restore that was interrupted. */
@@ -122,10 +126,10 @@ For a backup of another cluster, name that cluster with --of-cluster.`
     const {as: db = name, 'of-cluster': cluster = meta.keys.cluster, 'backup-version': version = null} = this.flags
     if (db.includes('/')) throw misuse(sentence`--as ${db} names a space, but a whole db is restored`)
     const ofDb = {cluster, db: name, space: null, version}
-    const chosen = await backedUpSpaces(store, ofDb)
-    const all = version === null ? chosen : await backedUpSpaces(store, {...ofDb, version: null})
+    const {spaces: chosen, unfinished} = await backedUpSpaces(store, ofDb)
+    const all = version === null ? chosen : (await backedUpSpaces(store, {...ofDb, version: null})).spaces
     // No warning: a space that was made later, or deleted before, lacks this version without any fault.
-    for (const space of all.filter((one) => !chosen.includes(one)))
+    for (const space of all.filter((one) => !chosen.includes(one) && !unfinished.has(one)))
       notify(this.words.translate(sentence`space ${space} has no backup ${version}, and is left out`))
     const sources = chosen.map(spaceNamed)
     const {rows} = await listSpaces(meta, db)
@@ -134,6 +138,7 @@ For a backup of another cluster, name that cluster with --of-cluster.`
       db,
       wanted: sources.filter((source) => !isPresent(source)).map((source) => ({source, space: {...source, db}})),
       present: sources.flatMap(({space}) => rows.filter(({name}) => name === space)),
+      unfinished: [...unfinished.values()],
     }
   }
 }
@@ -143,4 +148,6 @@ interface Restored {
   readonly wanted: readonly {readonly source: SpaceName; readonly space: SpaceName}[]
   /** The spaces that have a backup and exist. */
   readonly present: readonly SpaceRow[]
+  /** The warnings about spaces that are left out, because their backup is not complete. */
+  readonly unfinished: readonly Text[]
 }

@@ -80,6 +80,9 @@ export const documentsChinese = {
   'ivecs takes whole numbers of 32 bits, not {}': 'ivecs 只接受 32 位整数，不接受 {0}',
   'write .fvecs or .npy': '请写为 .fvecs 或 .npy',
   'space {} has no backup {}, and is left out': '空间 {0} 没有备份 {1}，已略过',
+  'space {} is still being restored or created, and is left out': '空间 {0} 仍在恢复或创建，已略过',
+  'the spaces come from backups of different times, and may include one that was deleted since':
+    '这些空间来自不同时间的备份，其中可能有此后已被删除的空间',
   'space {} exists already, and was not restored': '空间 {0} 已存在，未恢复',
   '--as {} names a space, but a whole db is restored': '--as {0} 指定的是空间，但恢复的是整个数据库',
   'it has an INT96 timestamp that overflowed or is before the year 0': '其中有已溢出或早于公元 0 年的 INT96 时间戳',

@@ -3,12 +3,14 @@ import {existsSync} from 'node:fs'
 import {mkdtemp, readdir, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {setTimeout as delay} from 'node:timers/promises'
 import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest'
 import type {DirectoryStorage} from '../../src/entity/backup.js'
 import {ownerOf, slotBounds, slotOf} from '../../src/entity/slot.js'
 import {TestCluster} from '../harness/cluster.js'
 import {etcdClient} from '../harness/etcd-client.js'
-import {runCli, runJson} from '../harness/run-cli.js'
+import {childrenOf} from '../harness/process-tree.js'
+import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 import {
   backupEnd,
@@ -159,6 +161,11 @@ describe('a process is killed in the middle', () => {
       ...{db_name: 'db', space_name: 'second', document_ids: ['d1']},
     })
     expect(missing.body.code).not.toBe(0)
+    const cli = (line: string) => runCli([...line.split(' '), '--conf', cluster.conf, '--yes'])
+    const ofDb = await cli(`backup create db --to ${directory.path} --dry-run`)
+    expect(ofDb.stderr).toContain('space db/second is still being restored or created, and is left out')
+    expect([ofDb.stdout.includes('db/items'), ofDb.stdout.includes('db/second')]).toEqual([true, false])
+    expect((await cli('space delete db/second')).stderr).toContain('tasks cancel')
     const [, victim] = cluster.servers
     await victim?.process.end('SIGKILL')
     held.release()
@@ -219,6 +226,21 @@ describe('a process is killed in the middle', () => {
     expect(await restoreEnd(cluster, 'third')).toMatchObject({...completed, version_id: begun.version_id})
     expect(await digests(cluster, 'third')).toEqual(await digests(cluster, 'items'))
   })
+})
+
+test('a backup waits for an etcd that is away for a while', async ({skip}) => {
+  const [etcd] = childrenOf(cluster.masters[0]?.process.pid)
+  if (etcd === undefined) return skip('the master has the embedded store')
+  await upsertItems(cluster, 4_000, 4_030)
+  const held = gate(/^PUT .*\/blocks\//)
+  const begun = await beginBackup(cluster, 'items', s3.storage, {backup_type: 'full'})
+  await held.reached
+  process.kill(etcd, 'SIGSTOP')
+  held.release()
+  // Longer than the timeout of a request to etcd, and shorter than the master's lease.
+  await delay(20_000).finally(() => process.kill(etcd, 'SIGCONT'))
+  await untilHealthy(cluster.conf)
+  expect(await backupEnd(cluster, 'items', begun)).toMatchObject(completed)
 })
 
 describe('the space changes during its backup', () => {

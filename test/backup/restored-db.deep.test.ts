@@ -1,7 +1,8 @@
 /** Restores a whole db to a second: a space with date ranges, a change of indexes, and spaces that came and went. */
-import {mkdir} from 'node:fs/promises'
+import {mkdir, rm} from 'node:fs/promises'
 import {join} from 'node:path'
 import {afterAll, beforeAll, expect, test} from 'vitest'
+import {completionKey, recordKey} from '../../src/backup/backup-layout.js'
 import {secondText} from '../../src/backup/log/log-index.js'
 import {TestCluster} from '../harness/cluster.js'
 import {runCli, runJson} from '../harness/run-cli.js'
@@ -156,4 +157,30 @@ test('a restore of one version names the spaces that lack it', async () => {
   const {code, stderr} = await runCli(line.split(' '))
   expect([code, stderr]).toEqual([0, expect.stringContaining(`space two/b has no backup ${version}, and is left out`)])
   expect(await cluster.ask('GET', '/dbs/one/spaces')).toMatchObject([{space_name: 'a'}])
+})
+
+test('a restore of a db warns of a space whose backup did not complete, and tells if versions differ', async () => {
+  const place = join(cluster.directory, 'unfinished')
+  await cluster.ask('POST', '/dbs/pair')
+  for (const name of ['a', 'b']) await cluster.ask('POST', '/dbs/pair/spaces', {name, replica_num: 1, fields})
+  const backUp = async ({interrupts}: {interrupts: boolean}) => {
+    const version = String((await run(`backup create pair --to ${place}`)).data?.[0]?.version)
+    const name = {cluster: 'test', db: 'pair', space: 'b', version}
+    for (const key of interrupts ? [recordKey(name), completionKey(name)] : []) await rm(join(place, key))
+    return version
+  }
+  const restore = (flags: string) =>
+    runCli(`backup restore pair --from ${place} ${flags} --conf ${cluster.conf}`.split(' '))
+  const lacking = (version: string) => ({
+    code: 8,
+    stderr: expect.stringContaining(`backup ${version} of pair/b cannot be restored`),
+  })
+  const first = await backUp({interrupts: true})
+  expect(await restore('--as first')).toMatchObject(lacking(first))
+  expect(await cluster.ask('GET', '/dbs/first/spaces')).toMatchObject([{space_name: 'a'}])
+  await backUp({interrupts: false})
+  expect(await restore('--as second')).toMatchObject({code: 0, stderr: expect.not.stringContaining('different times')})
+  const third = await backUp({interrupts: true})
+  expect(await restore(`--as third --backup-version ${third}`)).toMatchObject(lacking(third))
+  expect(await restore('--as mixed')).toMatchObject({code: 0, stderr: expect.stringContaining('different times')})
 })

@@ -146,11 +146,25 @@ function incomplete(missing: readonly number[]): CodedError {
   )
 }
 
-/** The spaces that have a complete backup, as `DB/SPACE`. Errors: NOT_FOUND if there is none. */
-export async function backedUpSpaces(store: ObjectStore, wanted: WantedBackups): Promise<string[]> {
-  const {rows} = await listDocumentBackups(store, wanted)
-  if (rows.length === 0) throw noBackups(store, wanted)
-  return [...new Set(rows.map(({space}) => space))]
+/**
+ * The spaces that have a complete backup, as `DB/SPACE`, and a warning for each other space whose backup was begun. Errors: NOT_FOUND
+ * if none is complete.
+ */
+export async function backedUpSpaces(store: ObjectStore, wanted: WantedBackups) {
+  const spaces = new Set((await listDocumentBackups(store, wanted)).rows.map(({space}) => space))
+  if (spaces.size === 0) throw noBackups(store, wanted)
+  const unfinished = new Map<string, Text>()
+  for (const name of await namesOf(store, wanted)) {
+    const space = `${name.db}/${name.space}`
+    for (const warning of spaces.has(space) ? [] : await unfinishedWarning(store, name)) unfinished.set(space, warning)
+  }
+  return {spaces: [...spaces], unfinished}
+}
+
+/** For a version without a record. There is no warning if nothing of it is stored, as after its deletion. */
+async function unfinishedWarning(store: ObjectStore, name: BackupName): Promise<Text[]> {
+  const warning = sentence`backup ${name.version} of ${`${name.db}/${name.space}`} cannot be restored: it is still running, did not complete, or has lost its record`
+  return (await store.names(versionPrefix(name))).length > 0 ? [warning] : []
 }
 
 /** Returns why the space cannot be restored as it was at this second; null if it can. */
@@ -212,10 +226,7 @@ export async function verifyBackups(
     })
     const backup = await readEither(store, name).catch(damageOnly)
     if (backup === null) {
-      if ((await store.names(versionPrefix(name))).length > 0)
-        warnings.push(
-          sentence`backup ${name.version} of ${named.space} cannot be restored: it is still running, did not complete, or has lost its record`,
-        )
+      warnings.push(...(await unfinishedWarning(store, name)))
       continue
     }
     const before = rows.length
