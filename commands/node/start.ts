@@ -1,4 +1,4 @@
-import {readFileSync, rmSync, writeFileSync} from 'node:fs'
+import {readFileSync, rmSync} from 'node:fs'
 import {availableParallelism} from 'node:os'
 import type {
   Instead,
@@ -38,13 +38,18 @@ const stopMsMax = 9_500
 /** `EX_TEMPFAIL`. One of several processes is started again unless it ends with 0. */
 const startAgainCode = 75
 
-/** Returns the file to its `former` text, or deletes it. Synchronous, so that it can run at an exit. */
-function releasePidFile(file: string, former: string | null): void {
+function isRunning(pid: number): boolean {
   try {
-    // The next server may have written the file already.
-    if (Number(readFileSync(file, 'utf8')) !== process.pid) return
-    if (former === null) rmSync(file)
-    else writeFileSync(file, former)
+    return pid > 0 && pid !== process.pid && process.kill(pid, 0)
+  } catch (thrown) {
+    return (thrown as NodeJS.ErrnoException).code === 'EPERM'
+  }
+}
+
+/** The next server may have written the file already. Synchronous, so that it can run at an exit. */
+function removeIfOwn(pidFile: string): void {
+  try {
+    if (Number(readFileSync(pidFile, 'utf8')) === process.pid) rmSync(pidFile)
   } catch (thrown) {
     const {code, message} = thrown as NodeJS.ErrnoException
     if (code !== 'ENOENT') notify(`warning: --pid-file still names this process: ${message}`)
@@ -159,7 +164,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     const number = workerNumber(process.env)
     if (number !== null) endWithStarter()
     const signals = new StopSignals()
-    const keepPidFile = await this.#takePidFile()
+    const writePidFile = await this.#takePidFile()
     const request = {
       ...who,
       ...this.#startPlace(),
@@ -188,28 +193,32 @@ A partition server keeps the node id of its data directory; a new server gets th
     }
     const node = await this.#startNode(request, hooks)
     signals.whenStarted()
-    await keepPidFile()
+    await writePidFile().catch(async (thrown: unknown) => {
+      await node.stop()
+      throw thrown
+    })
     return {node, signals}
   }
 
   /**
-   * Writes the file, and returns what to call when the node has started. Until then, the file may be that of a process that runs the
-   * node already, so a start that fails or is interrupted puts its text back.
+   * Returns what to call when the node has started. A file that names a running process is written only then, because that process may
+   * run this node already.
    */
   async #takePidFile(): Promise<() => Promise<void>> {
     const file = this.flags['pid-file']
     if (file === undefined) return async () => {}
-    let former = await this.#pidIn(file)
+    const former = Number(await this.#pidIn(file))
     this.#releasePidFile = () => {
       process.off('exit', this.#releasePidFile)
-      releasePidFile(file, former)
+      removeIfOwn(file)
     }
     process.on('exit', this.#releasePidFile)
-    await writePrivately(file, `${process.pid}\n`)
+    const write = () => writePrivately(file, `${process.pid}\n`)
+    if (!isRunning(former)) await write()
     return async () => {
-      const other = former
-      former = null
-      if (other !== null) await this.#warnOfOtherServer(Number(other))
+      // Again, because a start that has failed meanwhile may have taken the file.
+      await write()
+      if (isRunning(former)) await this.#warnOfOtherServer(former)
     }
   }
 
@@ -224,7 +233,7 @@ A partition server keeps the node id of its data directory; a new server gets th
 
   async #warnOfOtherServer(pid: number): Promise<void> {
     const {directoriesOf} = await import('../../src/env/process/directory-lock.js')
-    if (pid === process.pid || (await directoriesOf(pid)).length === 0) return
+    if ((await directoriesOf(pid)).length === 0) return
     this.#tell(`warning: --pid-file no longer names process ${pid}, another server that still runs`)
   }
 

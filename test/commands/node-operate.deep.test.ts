@@ -269,22 +269,44 @@ describe('node start --detach', () => {
     expect((await run('node', 'stop', '1', '--pid-file', another)).code).toBe(2)
   })
 
-  test.each([null, '1\n'])('a start that is interrupted leaves the pid file as it was: %j', async (former) => {
-    const [file, alone] = [join(cluster.directory, 'interrupted.pid'), join(cluster.directory, 'alone.toml')]
-    // Nothing listens at these ports, so the server waits for its master.
-    const unused = await freePorts(8)
-    const like = await readFile(conf, 'utf8')
+  /** A configuration at whose ports nothing listens, so that the server waits for its master. */
+  async function withoutMaster(): Promise<string> {
+    const [path, like, unused] = [
+      join(cluster.directory, 'alone.toml'),
+      await readFile(conf, 'utf8'),
+      await freePorts(8),
+    ]
     await writeFile(
-      alone,
+      path,
       like.replace(/(?<=^(?:api|etcd_client|rpc|raft_\w+)_port = )\d+/gm, () => `${unused.pop()}`),
     )
+    return path
+  }
+
+  // Process 1 is always running.
+  test.each([null, '1\n'])('a start that is interrupted leaves the pid file as it was: %j', async (former) => {
+    const file = join(cluster.directory, 'interrupted.pid')
     if (former !== null) await writeFile(file, former)
     const text = () => readFile(file, 'utf8').catch(() => null)
-    const waiting = new NodeProcess('ps', ['ps', '--conf', alone, '--pid-file', file])
+    const waiting = new NodeProcess('ps', ['ps', '--conf', await withoutMaster(), '--pid-file', file])
     waiting.start()
     onTestFinished(async () => void (await waiting.end('SIGKILL')))
-    await until('the file names the process', async () => ![former, ''].includes(await text()))
+    await until('the server waits', () => waiting.output.includes('waiting'))
+    expect(await text()).toBe(former ?? `${waiting.pid}\n`)
     expect([await waiting.end('SIGTERM'), await text()]).toEqual([exitCode.interrupted, former])
+  })
+
+  test('an interrupted command says that the server goes on starting', async () => {
+    const file = join(cluster.directory, 'background.pid')
+    const words = ['node', 'start', 'ps', '--detach', '--pid-file', file, '--conf', await withoutMaster()]
+    const {code, stderr} = await runCli(words, {
+      onStart: (child) =>
+        child.stderr?.on('data', (text) => String(text).includes('waiting') && !child.killed && child.kill('SIGINT')),
+    })
+    const pid = Number(await readFile(file, 'utf8'))
+    process.kill(pid, 'SIGTERM')
+    expect([code, stderr]).toEqual([exitCode.interrupted, expect.stringContaining(`process ${pid} is still starting`)])
+    await until('the server has ended', async () => (await readFile(file).catch(() => null)) === null)
   })
 
   test('does not use another kind of file as its pid file', async () => {

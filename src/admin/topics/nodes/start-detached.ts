@@ -19,7 +19,7 @@ export interface DetachRequest {
 }
 
 /**
- * Errors: those of the start; NOT_YET if it takes longer than `waitMs`, in which case the process continues to start.
+ * Errors: those of the start; NOT_YET if it takes longer than `waitMs`, or CANCELED. The process then continues to start.
  */
 export async function startInBackground<Ready>(
   {clock}: Pick<Env, 'clock'>,
@@ -28,22 +28,17 @@ export async function startInBackground<Ready>(
 ): Promise<Ready> {
   const {pid, word: message, leave} = startDetached(words, output, onProgress, defaults)
   const settled = new AbortController()
-  const timeout = clock.sleep(waitMs, AbortSignal.any([interrupt, settled.signal])).then(() => 'late' as const)
+  const timeout = clock.sleep(waitMs, AbortSignal.any([interrupt, settled.signal])).catch(() => {})
   try {
-    const received = await Promise.race([message, timeout])
-    if (received === 'late') {
-      throw new CodedError('NOT_YET', `process ${pid} is not ready after ${waitMs} ms, but still starting`, {
-        outcome: 'unknown',
-        hint:
-          output === null
-            ? 'see its log for the progress, or wait longer with --wait'
-            : `see ${output} for the progress`,
-      })
-    }
-    return readyIn(received, pid, output) as Ready
+    const received = await Promise.race([message, timeout.then(() => 'late' as const)])
+    if (received !== 'late') return readyIn(received, pid, output) as Ready
+    const [outcome, hint] = ['unknown', `see ${output ?? 'its log'} for the progress`] as const
+    if (interrupt.aborted)
+      throw new CodedError('CANCELED', `interrupted, but process ${pid} is still starting`, {outcome, hint})
+    const detail = `process ${pid} is not ready after ${waitMs} ms, but still starting`
+    throw new CodedError('NOT_YET', detail, {outcome, hint: `${hint}, or wait longer with --wait`})
   } finally {
     settled.abort()
-    timeout.catch(() => {})
     leave()
   }
 }
