@@ -139,6 +139,9 @@ export const commandsChinese = {
   'the same process also runs {}, which would stop too': '同一进程还运行 {0}，它们也会停止',
   'process {} on {} is still running {} ms after it was asked to stop':
     '已要求 {1} 上的进程 {0} 停止，{2} 毫秒后它仍在运行',
+  'node {} may be stopping, and this command has ended before it could start it again':
+    '节点 {0} 可能正在停止，而本命令在重新启动它之前已经结束',
+  'if process {} ends, start it with: {}': '如果进程 {0} 结束，请这样启动它：{1}',
   'it was not killed; wait longer with --graceful 5m, or see its log. All acknowledged writes are on disk':
     '未强行终止它；用 --graceful 5m 等待更久，或查看其日志。已确认的写入都在磁盘上',
   'partition {} does not exist': '分区 {0} 不存在',

@@ -54,12 +54,43 @@ test('a restart refuses others that are not forced, until it is killed', async (
   await until('the lock has ended', async () => !(await isLocked()), 30_000)
 })
 
+/** Arguments for node that run `code` in a command at the moment when it has asked the server `pid` to stop. */
+function whenAskedToStop(code: string): string[] {
+  const hook = `const {kill} = process
+    process.kill = (pid, name) => { kill(pid, name); if (name === 'SIGCONT') { ${code} } return true }`
+  return ['--import', `data:text/javascript,${encodeURIComponent(hook)}`]
+}
+
 test('a restart succeeds if a supervisor starts the server first', async () => {
   const {cluster, confs} = await startCluster(3)
-  const supervised = cluster.servers[0]?.process
-  void supervised?.exited().then(() => supervised.start())
-  const restart = await runProcess(['node', 'restart', `${confs[0]}`, '-y', ...at(confs[0])])
-  expect(restart).toMatchObject({code: 0})
+  const server = cluster.servers[0]?.process
+  let command: ChildProcess | undefined
+  const restart = runProcess(['node', 'restart', `${confs[0]}`, '-y', ...at(confs[0])], {
+    nodeArgs: whenAskedToStop("kill(process.pid, 'SIGSTOP')"),
+    onStart: (child) => {
+      command = child
+    },
+  })
+  await server?.exited()
+  server?.start()
+  await server?.whenReady().finally(() => command?.kill('SIGCONT'))
+  expect([(await restart).code, server?.isRunning]).toEqual([0, true])
+})
+
+test('a restart that is interrupted during the stop gives the command that starts the server', async () => {
+  const {cluster, confs} = await startCluster(3)
+  const {code, stderr} = await runProcess(['node', 'restart', `${confs[0]}`, '-y', ...at(confs[0])], {
+    nodeArgs: whenAskedToStop("kill(pid, 'SIGSTOP'); kill(process.pid, 'SIGINT')"),
+  })
+  expect([code, stderr]).toEqual([
+    130,
+    expect.stringContaining('this command has ended before it could start it again'),
+  ])
+  const server = cluster.servers[0]?.process
+  server?.signal('SIGCONT')
+  await server?.exited()
+  const [, words = ''] = /start it with: vearchctl (.*)/.exec(stderr) ?? []
+  expect((await runProcess(words.split(' '))).code).toBe(0)
   expect((await runCli(['health', '--wait', 'ok', ...at(cluster.conf)])).code).toBe(0)
 })
 

@@ -13,7 +13,7 @@ import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-wor
 import {assertOwnData} from '../../../env/process/data-owner.js'
 import {outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
-import {CodedError, configError, isError, misuse, refused} from '../../../errors/coded-error.js'
+import {CodedError, configError, isError, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
 import {readIdentity} from '../../../ps/server/node-identity.js'
 import {mayKill, restartCommand} from '../../diagnosis/remedies/server-commands.js'
 import {killCommand, startsSeveral} from '../../diagnosis/remedies/start-commands.js'
@@ -205,11 +205,18 @@ export async function restartNodes(
   const restart = async ({conf, start, node, process}: Restart, done: number): Promise<RestartedNode> => {
     const {clock} = session.env
     const startedAtMs = clock.nowMs()
-    await stopNode(session, writer, process)
-    await writer.request({action: 'node restart', request: start.words.map(shellWord).join(' ')}, () =>
+    const request = start.words.map(shellWord).join(' ')
+    await stopNode(session, writer, process).catch((thrown: unknown) => {
+      if (!session.signal.aborted) throw thrown
+      const detail = sentence`node ${node} may be stopping, and this command has ended before it could start it again`
+      const hint = sentence`if process ${process.pid} ends, start it with: ${`vearchctl ${request} --detach`}`
+      throw new CodedError(toCodedError(session.signal.reason).errorName, detail, {outcome: 'unknown', hint})
+    })
+    await writer.request({action: 'node restart', request}, () =>
       startInBackground(session.env, start, session.signal).catch((thrown: unknown) => {
-        // A supervisor or a rolling restart may have started the server first.
-        if (!session.signal.aborted && !isError(thrown, 'DATA_DIR_LOCKED')) throw thrown
+        // A supervisor or a rolling restart may have started the server first. The error then names that process.
+        const runsAlready = isError(thrown, 'DATA_DIR_LOCKED', 'PORT_TAKEN') && 'pid' in thrown.facts
+        if (!session.signal.aborted && !runsAlready) throw thrown
       }),
     )
     if (await pollSnapshots(session, (snapshot) => isBack(snapshot, node) || null))
