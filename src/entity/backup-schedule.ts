@@ -5,7 +5,7 @@ import type {SpaceId} from './ids.js'
 /** The `space_name` of a schedule for all spaces of a db that have none of their own. */
 export const everySpace = '*'
 
-export const keepSecondsDefault = 7 * 86_400
+export const scheduleDefaults = {every_seconds: 86_400, keep_seconds: 7 * 86_400, log_seconds: 10}
 
 /** What an operator has asked for. Stored at `P/vearchctl/backups/schedules/<db>/<space>`. */
 export interface BackupSchedule {

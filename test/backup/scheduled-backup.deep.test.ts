@@ -414,7 +414,10 @@ test('a renamed space keeps its schedule, and a shorter retention is a destructi
   await cli('backup', 'schedule', 'db/renamed', '--to', place, '--keep=30d')
   const {body} = await cli('backup', 'schedule', 'db/renamed', '--to', place, '--dry-run')
   expect(body.data?.[0]?.step).toBe(`schedule backups of db/renamed to ${place}, and keep them for 7d instead of 30d`)
-  expect(body.data?.[0]?.before).toMatchObject({keep_seconds: 30 * 86_400})
+  const same = {storage: place, every_seconds: 86_400, log_seconds: 10}
+  expect([body.data?.[0]?.before, body.data?.[0]?.after]).toEqual(
+    [30, 7].map((days) => ({...same, keep_seconds: days * 86_400})),
+  )
 })
 
 test.each([

@@ -6,7 +6,7 @@
 import {isAbsolute} from 'node:path'
 import {isAllowed, isPlainPath, parseEndpoint, regionOf, storageAddress} from '../../backup/storage-address.js'
 import type {BackupStorage} from '../../entity/backup.js'
-import {type BackupSchedule, everySpace, keepSecondsDefault} from '../../entity/backup-schedule.js'
+import {type BackupSchedule, everySpace, scheduleDefaults} from '../../entity/backup-schedule.js'
 import {withoutUndefined} from '../../entity/json.js'
 import type {RequestContext} from '../../entity/request.js'
 import {allows, builtInRoles, rootRoleName} from '../../entity/role.js'
@@ -181,9 +181,9 @@ function wantedSchedule(body: unknown): Omit<BackupSchedule, 'db_name' | 'space_
     if (rate !== undefined && rate < 1) throw bindFault('bytes_per_second should be at least 1')
     return {
       storage,
-      every_seconds: seconds('every_seconds', {fallback: 86_400, min: 1, max: 2 ** 31}),
-      keep_seconds: seconds('keep_seconds', {fallback: keepSecondsDefault, min: 1, max: 2 ** 31}),
-      log_seconds: seconds('log_seconds', {fallback: 10, min: 0, max: 600}),
+      every_seconds: seconds('every_seconds', {fallback: scheduleDefaults.every_seconds, min: 1, max: 2 ** 31}),
+      keep_seconds: seconds('keep_seconds', {fallback: scheduleDefaults.keep_seconds, min: 1, max: 2 ** 31}),
+      log_seconds: seconds('log_seconds', {fallback: scheduleDefaults.log_seconds, min: 0, max: 600}),
       ...withoutUndefined({bytes_per_second: rate}),
     }
   })

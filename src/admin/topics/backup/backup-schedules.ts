@@ -4,9 +4,10 @@ import {storageAddress} from '../../../backup/storage-address.js'
 import {
   type BackupSchedule,
   everySpace,
-  keepSecondsDefault,
   type ScheduledBackups,
+  scheduleDefaults,
 } from '../../../entity/backup-schedule.js'
+import {withoutUndefined} from '../../../entity/json.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
 import {decodeRecord} from '../../../meta/repository.js'
 import type {Listing} from '../../session/listing.js'
@@ -46,15 +47,17 @@ export async function scheduleRequest(
   }
   const [own, ofDb] = [await scheduleOf(space ?? everySpace), (await scheduleOf(everySpace))?.keep_seconds]
   const before = own?.keep_seconds ?? ofDb ?? 0
+  const wanted = {...scheduleDefaults, ...withoutUndefined(settings)}
   // The schedule of the db takes over from one that is removed.
-  const after = storage === null ? (ofDb ?? before) : (settings.keep_seconds ?? keepSecondsDefault)
+  const after = storage === null ? (ofDb ?? before) : wanted.keep_seconds
   const expiry = after < before ? `, and keep them for ${spanText(after)} instead of ${spanText(before)}` : ''
   const needs = ['scheduleBackups'] as const
   const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs, isDestructive: after < before}
   if (storage === null) return {...common, step: `end the scheduled backups of ${name}${expiry}`, method: 'DELETE'}
   const [step, body] = [`schedule backups of ${name} to ${storage.address}${expiry}`, {...settings, ...storage.body}]
-  const former = own && Object.fromEntries(Object.entries(own).filter(([key]) => key in settings))
-  return {...common, step, method: 'PUT', body, before: former, after: settings, destination: storage.address}
+  const {db_name: _, space_name: __, ...former} = {...own, storage: own && storageAddress(own.storage)}
+  const change = {before: own && former, after: {storage: storage.address, ...wanted}}
+  return {...common, ...change, step, method: 'PUT', body, destination: storage.address}
 }
 
 /** A row for each schedule, and for each space that the schedule of its db covers. */
