@@ -108,10 +108,7 @@ export class MasterProxy {
   #call({method, authorization, requestId, body, timeoutMs}: Omit<ProxiedRequest, 'url'>): ProxiedCall {
     return {
       method,
-      headers: {
-        'content-type': 'application/json',
-        ...withoutUndefined({authorization, 'x-request-id': requestId}),
-      },
+      headers: {'content-type': 'application/json', ...withoutUndefined({authorization, 'x-request-id': requestId})},
       body: body.length === 0 ? null : body,
       timeoutMs,
       signal: this.#stopping.signal,

@@ -216,11 +216,7 @@ export function newIndexRequest(body: unknown) {
       if (/^\.{0,2}$/.test(value)) throw bindFault(`json: IndexRequest.${key} should be a name`)
       return value
     }
-    return {
-      db: name('database'),
-      space: name('space'),
-      index: {...index, field_name: reader.string('field') ?? ''},
-    }
+    return {db: name('database'), space: name('space'), index: {...index, field_name: reader.string('field') ?? ''}}
   })
 }
 

@@ -213,10 +213,7 @@ export class PartitionChanges {
     const began = wallSeconds(dependencies.clock)
     const change: PartitionChange = {id: version + 1, state: 'creating', partitions, ...after, began}
     const space: Space = {...stored.value, partition_change: change, version: version + 1}
-    const transaction = {
-      compare: [unchanged(stored), ...ids.compare],
-      then: [ids.put, putRecord(stored.key, space)],
-    }
+    const transaction = {compare: [unchanged(stored), ...ids.compare], then: [ids.put, putRecord(stored.key, space)]}
     return {transaction, result: space}
   }
 
