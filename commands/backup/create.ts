@@ -69,7 +69,9 @@ A directory must be shared by all masters and partition servers, at the same pat
     named((await listDbs(meta)).rows, ({name}) => name === db, {what: `db ${this.args.name}`, meta})
     const {rows} = await listSpaces(meta, db)
     for (const {name} of rows.filter(({record}) => isBeingCreated(record)))
-      notify(this.words.say`space ${`${db}/${name}`} is still being restored or created, and is left out`)
+      notify(
+        this.words.translate(sentence`space ${`${db}/${name}`} is still being restored or created, and is left out`),
+      )
     const created = rows.filter(({record}) => !isBeingCreated(record))
     if (created.length === 0) throw notFound(sentence`db ${db} has no spaces`)
     return created.map(({db, name}) => ({db, space: name}))
