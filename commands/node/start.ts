@@ -1,4 +1,3 @@
-import {readFileSync, rmSync} from 'node:fs'
 import {availableParallelism} from 'node:os'
 import type {
   Instead,
@@ -25,9 +24,10 @@ import {type NodeId, namedNodeIdMax, nodeId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {writePrivately} from '../../src/env/files/private-file.js'
 import {isDetached, startDetached, tellProgress} from '../../src/env/process/detached.js'
+import {removeOwnPidFile} from '../../src/env/process/pid-file.js'
 import {SystemdUnit, supervisionOf} from '../../src/env/process/systemd.js'
 import {endWithStarter, workerNumber} from '../../src/env/process/worker-process.js'
-import {misuse, refused} from '../../src/errors/coded-error.js'
+import {misuse, refused, toCodedError} from '../../src/errors/coded-error.js'
 
 type NodeStep = Parameters<typeof stepLine>[0]
 type NodeWait = Parameters<typeof waitLines>[0]
@@ -37,24 +37,6 @@ const waitMsDefault = 60_000
 const stopMsMax = 9_500
 /** `EX_TEMPFAIL`. One of several processes is started again unless it ends with 0. */
 const startAgainCode = 75
-
-function isRunning(pid: number): boolean {
-  try {
-    return pid > 0 && pid !== process.pid && process.kill(pid, 0)
-  } catch (thrown) {
-    return (thrown as NodeJS.ErrnoException).code === 'EPERM'
-  }
-}
-
-/** The next server may have written the file already. Synchronous, so that it can run at an exit. */
-function removeIfOwn(pidFile: string): void {
-  try {
-    if (Number(readFileSync(pidFile, 'utf8')) === process.pid) rmSync(pidFile)
-  } catch (thrown) {
-    const {code, message} = thrown as NodeJS.ErrnoException
-    if (code !== 'ENOENT') notify(`warning: --pid-file still names this process: ${message}`)
-  }
-}
 
 export default class NodeStart extends BaseCommand<typeof NodeStart> {
   static override summary = 'Start cluster roles and keep them running until stopped.'
@@ -207,18 +189,24 @@ A partition server keeps the node id of its data directory; a new server gets th
   async #takePidFile(): Promise<() => Promise<void>> {
     const file = this.flags['pid-file']
     if (file === undefined) return async () => {}
+    const {signalProcess} = await import('../../src/env/process/directory-claim.js')
     const former = Number(await this.#pidIn(file))
     this.#releasePidFile = () => {
       process.off('exit', this.#releasePidFile)
-      removeIfOwn(file)
+      try {
+        removeOwnPidFile(file)
+      } catch (thrown) {
+        notify(`warning: --pid-file was not removed: ${toCodedError(thrown).detail}`)
+      }
     }
     process.on('exit', this.#releasePidFile)
     const write = () => writePrivately(file, `${process.pid}\n`)
-    if (!isRunning(former)) await write()
+    const isTaken = former !== process.pid && signalProcess(former, 0)
+    if (!isTaken) await write()
     return async () => {
       // Again, because a start that has failed meanwhile may have taken the file.
       await write()
-      if (isRunning(former)) await this.#warnOfOtherServer(former)
+      if (isTaken) await this.#warnOfOtherServer(former)
     }
   }
 
