@@ -45,11 +45,12 @@ export async function scheduleRequest(
     const found = await meta?.get(meta.keys.backupSchedule(db, spaceName))
     return found ? decodeRecord<BackupSchedule>(found.value) : null
   }
-  const [own, ofDb] = [await scheduleOf(space ?? everySpace), (await scheduleOf(everySpace))?.keep_seconds]
-  const before = own?.keep_seconds ?? ofDb ?? 0
+  const ofDb = await scheduleOf(everySpace)
+  const own = space === null ? ofDb : await scheduleOf(space)
+  const before = (own ?? ofDb)?.keep_seconds ?? 0
   const wanted = {...scheduleDefaults, ...withoutUndefined(settings)}
   // The schedule of the db takes over from one that is removed.
-  const after = storage === null ? (ofDb ?? before) : wanted.keep_seconds
+  const after = storage === null ? (ofDb?.keep_seconds ?? before) : wanted.keep_seconds
   const expiry = after < before ? `, and keep them for ${spanText(after)} instead of ${spanText(before)}` : ''
   const needs = ['scheduleBackups'] as const
   const common = {action: 'backup schedule', path: `/backup${path}/schedule`, needs, isDestructive: after < before}

@@ -151,13 +151,15 @@ function incomplete(missing: readonly number[]): CodedError {
  * if none is complete.
  */
 export async function backedUpSpaces(store: ObjectStore, wanted: WantedBackups) {
-  const spaces = new Set((await listDocumentBackups(store, wanted)).rows.map(({space}) => space))
-  if (spaces.size === 0) throw noBackups(store, wanted)
-  const unfinished = new Map<string, Text>()
+  const [spaces, unfinished] = [new Set<string>(), new Map<string, Text>()]
   for (const name of await namesOf(store, wanted)) {
     const space = `${name.db}/${name.space}`
-    for (const warning of spaces.has(space) ? [] : await unfinishedWarning(store, name)) unfinished.set(space, warning)
+    // A record that cannot be read counts too: the restore of its space reports that.
+    if ((await readEither(store, name).catch(toCodedError)) !== null) spaces.add(space)
+    else for (const warning of await unfinishedWarning(store, name)) unfinished.set(space, warning)
   }
+  if (spaces.size === 0) throw noBackups(store, wanted)
+  for (const space of spaces) unfinished.delete(space)
   return {spaces: [...spaces], unfinished}
 }
 
