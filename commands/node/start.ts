@@ -183,8 +183,8 @@ A partition server keeps the node id of its data directory; a new server gets th
   }
 
   /**
-   * Returns what to call when the node has started. A file that names a running process is written only then, because that process may
-   * run this node already.
+   * Writes the pid file, and returns a function to call after the start. If the file names a running process, only that function
+   * writes it: the process may be this same node, in which case the start fails.
    */
   async #takePidFile(): Promise<() => Promise<void>> {
     const file = this.flags['pid-file']
@@ -204,7 +204,7 @@ A partition server keeps the node id of its data directory; a new server gets th
     const isTaken = former !== process.pid && signalProcess(former, 0)
     if (!isTaken) await write()
     return async () => {
-      // Again, because a start that has failed meanwhile may have taken the file.
+      // A concurrent start that failed may have overwritten or removed the file.
       await write()
       if (isTaken) await this.#warnOfOtherServer(former)
     }

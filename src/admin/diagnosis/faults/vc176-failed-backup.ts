@@ -20,7 +20,7 @@ export const vc176 = doctorCheck({
       if (!record.key.startsWith(`${keys.backupTaskPrefix}backup/`)) continue
       const {status, claim, cancelled, changed, version_id: version, place, error, ...task} = record.value as BackupTask
       const isRecent = snapshot.takenAtMs / 1_000 - changed < 24 * 3_600
-      // VC175 reports those of a schedule.
+      // VC175 reports scheduled backups.
       if (status === 'completed' || cancelled || !isRecent || scheduledVersion.test(version)) continue
       const name = `${task.db_name}/${task.space_name}`
       const exists = [...spaces.values()].some(({value}) => spaceName(snapshot, value) === name)

@@ -80,7 +80,7 @@ export async function namedProcess(session: Session, pidFile: string, snapshot: 
   if (running.nodes.length > 0) return running
   throw notFound(
     sentence`process ${pid} in ${pidFile} is not a partition server on this machine`,
-    'it may have exited, or be the parent of --processes, which SIGTERM stops; find a server by its data directory: --data-dir DIR',
+    'it may have exited; name the server with --data-dir DIR. To stop a node started with --processes, send it SIGTERM',
   )
 }
 

@@ -120,6 +120,7 @@ export async function preparePartitionRestore(
 /** Errors: PARTITION_NOT_EXIST; GUARD_FAILED if it does not serve yet, or if its replicas are being changed and a majority of them is up. */
 function lostPartition(snapshot: ClusterSnapshot, id: PartitionId): ListedPartition {
   const observed = listedPartition(snapshot, id)
+  // A space that is being created or restored has no change of partitions to cancel, so it gets the general refusal.
   if (isBeingCreated(observed.listing.space.value)) requireFilled(observed)
   if (isBeingFilled(observed)) {
     const name = spaceName(snapshot, observed.listing.space.value)

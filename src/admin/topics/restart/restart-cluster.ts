@@ -128,7 +128,7 @@ class ClusterRestart {
   async run(): Promise<Listing<RestartedClusterProcess>> {
     const advance = (snapshot: ClusterSnapshot) =>
       this.#advance(snapshot).catch((thrown: unknown) => {
-        // Another may have written the record first.
+        // A master or another command may have advanced the restart first.
         if (isError(thrown, 'GUARD_FAILED') && thrown.retryable) return null
         throw thrown
       })
