@@ -68,6 +68,7 @@ import {Background} from './tasks/background.js'
 import {LeaderElectedTask} from './tasks/leader-elected-task.js'
 import type {RepeatedRounds} from './tasks/repeated-rounds.js'
 import {type ContinueRestart, restartRounds} from './tasks/restart-rounds.js'
+import {ServerContact} from './tasks/server-contact.js'
 
 /** The part of the configuration that a master uses. */
 export interface MasterSettings {
@@ -135,6 +136,7 @@ export class Master {
   readonly backups: Backups
   readonly restores: Restores
   readonly backupScheduler: BackupScheduler
+  readonly contact: ServerContact
   readonly #session: MasterSession
   /** A session with a longer TTL for backups and restores, which take long and must survive periods in which etcd is slow. */
   readonly #taskSession: MasterSession
@@ -155,6 +157,8 @@ export class Master {
     this.accounts = new StoreAccounts(repository)
     this.background = new Background(dependencies)
     this.#session = new MasterSession(repository, dependencies)
+    this.contact = new ServerContact(dependencies)
+    const duty = (name: string) => new LeaderElectedTask(dependencies, this.#session, this.contact, name, self.name)
     const removal = new SpaceRemoval(dependencies, this.background)
     this.deletions = new Deletions(dependencies, removal, config.ps.delete_grace_time)
     this.aliases = new Aliases(dependencies)
@@ -166,11 +170,8 @@ export class Master {
       this.#partitionRunner.delayOf(space),
     )
     this.spaces = new Spaces(dependencies, removal, this.partitionChanges, this.deletions, this.aliases)
-    this.#partitionRunner = new PartitionChangeRunner(
-      dependencies,
-      new LeaderElectedTask(dependencies, this.#session, partitionChangesTask, self.name),
-      new PartitionChangeSteps(dependencies, removal),
-    )
+    const steps = new PartitionChangeSteps(dependencies, removal)
+    this.#partitionRunner = new PartitionChangeRunner(dependencies, duty(partitionChangesTask), steps)
     this.indexes = new Indexes(dependencies, this.#session)
     this.fields = new SpaceFields(dependencies)
     this.servers = new Servers(dependencies)
@@ -198,10 +199,10 @@ export class Master {
     })
     this.backupScheduler = new BackupScheduler(
       {dependencies, env: options, backups: this.backups, cluster, allowed: config.global.backup_endpoints ?? []},
-      new LeaderElectedTask(dependencies, this.#session, backupSchedulesTask, self.name),
+      duty(backupSchedulesTask),
     )
     const strays = new StrayReplicas(dependencies)
-    const task = new LeaderElectedTask(dependencies, this.#session, replicaChangesTask, self.name)
+    const task = duty(replicaChangesTask)
     const {auto_balance: mode = 'off', auto_balance_time: calmSeconds = 0} = config.global
     this.balancer = new Balancer(dependencies, task, this.replicaChanges, {
       mode,
@@ -243,6 +244,7 @@ export class Master {
       log.warn('master.store.full', {error: this.refusal.message, hint: this.refusal.hint})
       this.#entering = this.#enterLater()
     }
+    this.contact.rounds.start()
     this.reconciler.start()
     this.deletions.rounds.start()
     this.indexes.rounds.start()
@@ -296,7 +298,7 @@ export class Master {
     await Promise.all([this.#runner.stop(), this.#partitionRunner.stop(), this.balancer.rounds.stop()])
     await this.#restarts?.stop()
     await this.backupScheduler.stop()
-    await Promise.all([this.deletions.rounds.stop(), this.indexes.rounds.stop()])
+    await Promise.all([this.deletions.rounds.stop(), this.indexes.rounds.stop(), this.contact.rounds.stop()])
     await this.reconciler.rounds.stop()
     await this.background.stop(stopGraceMs)
     await Promise.all([this.#session.stop(), this.#taskSession.stop()])

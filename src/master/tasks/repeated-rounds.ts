@@ -15,9 +15,9 @@ export interface Pause {
 export interface RoundsOptions<Result> {
   readonly dependencies: Dependencies
   /** Gets every change of the metadata, and returns whether it ends the pause. */
-  readonly notice: (changes: readonly ViewChange[]) => boolean
+  readonly notice?: (changes: readonly ViewChange[]) => boolean
   readonly round: (call: Call) => Promise<Result>
-  readonly onFailure: (error: string) => void
+  readonly onFailure?: (error: string) => void
   /** The pause after a round with this result; null if it failed. */
   readonly pause: (result: Result | null) => Pause
   /** The debounce delay: changes come in bursts, and one round handles them all. */
@@ -41,7 +41,7 @@ export class RepeatedRounds<Result> {
     if (this.#running !== null) return
     const {dependencies, notice} = this.options
     this.#stopListening = dependencies.view.onChange((changes) => {
-      if (notice(changes)) this.#woken.abort()
+      if (notice?.(changes)) this.#woken.abort()
     })
     this.#running = this.#run()
   }
@@ -62,7 +62,7 @@ export class RepeatedRounds<Result> {
       if (this.signal.aborted) return
       this.#woken = new AbortController()
       const result = await round(ownCall(clock, this.signal, roundTimeoutMs)).catch((thrown: unknown) => {
-        if (!this.signal.aborted) onFailure(toCodedError(thrown).message)
+        if (!this.signal.aborted) onFailure?.(toCodedError(thrown).message)
         return null
       })
       const {ms, canEndEarly} = pause(result)
