@@ -45,7 +45,7 @@ export default class NodeStart extends BaseCommand<typeof NodeStart> {
 
 One thread answers all requests of a process. --processes 4 starts four processes, each with a partition server and a router of its own, which use four cores; --processes auto starts one for each core. All routers share the configured port. Partition servers have the directories and ports that --ps gives them. A process that crashes is started again. Searches use all of them if their partitions or replicas are on several servers.
 
-Progress is shown on stderr. When all roles are ready, their addresses are printed on stdout. SIGINT or SIGTERM stops the node cleanly, a second signal immediately. With --detach the roles run in a background process.
+Progress is shown on stderr. When all roles are ready, their addresses are printed on stdout. SIGINT, SIGTERM or SIGHUP stops the node cleanly, a second SIGINT or SIGTERM immediately. With --detach the roles run in a background process.
 
 A partition server keeps the node id of its data directory; a new server gets the next id. --node-id gives a new server a specific id; lower ids that are still free are skipped. It is refused if the data directory belongs to another node or if the id was ever assigned before, because the old server could come back and vote with the same id. If a server lost its data, start it without --node-id and give it the replicas of the old one with vearchctl node replace.`
   static override examples = [

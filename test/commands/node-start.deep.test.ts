@@ -185,6 +185,13 @@ describe('node start all', () => {
     for (const line of log.trimEnd().split('\n')) JSON.parse(line)
     await expect(request(`http://127.0.0.1:${ports[3]}`, 'GET', '/')).rejects.toThrow()
   })
+
+  test('stops cleanly on SIGHUP, however often it comes', async () => {
+    await whenReady(node)
+    const repeating = setInterval(() => node.signal('SIGHUP'), 5)
+    await node.exited().finally(() => clearInterval(repeating))
+    expect(node.output).toMatch(/^SIGHUP: stopping\nstopped$/m)
+  })
 })
 
 describe('node start all --ps 3', () => {

@@ -1,7 +1,7 @@
 import {exitCode} from '../../errors/codes.js'
 import {notify} from '../output/output.js'
 
-const names = ['SIGINT', 'SIGTERM', 'SIGQUIT'] as const
+const names = ['SIGINT', 'SIGTERM', 'SIGQUIT', 'SIGHUP'] as const
 
 /**
  * The signals that stop a node. The first one stops it cleanly. The second one, or the first while the node is still starting,
@@ -41,6 +41,8 @@ export class StopSignals {
   }
 
   readonly #onSignal = (name: string) => {
+    // When a terminal closes, both the shell and the kernel send SIGHUP.
+    if (name === 'SIGHUP' && this.#isSignalled) return
     if (this.#exitsAtOnce) {
       notify(`${name}: stopped immediately`)
       process.exit(exitCode.interrupted)
