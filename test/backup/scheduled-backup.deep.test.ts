@@ -315,14 +315,14 @@ test('a backup that meets a scheduled one waits for it, and a schedule that meet
   expect([code, stderr]).toEqual([0, expect.stringMatching(/waiting, because a scheduled backup of .* is running/)])
 
   await beginBackup(cluster, 'plain', {kind: 'directory', path: place}, {bytes_per_second: 1, backup_type: 'full'})
-  await cli('backup', 'schedule', 'db/plain', '--to', join(home, 'after'), '--no-log')
+  await cli('backup', 'schedule', 'db/plain', '--to', join(home, 'after'))
   const scheduled = async () => (await cli('backup', 'schedule', 'db/plain')).body.data?.[0]
   await until('the schedule has met the backup', async () => (await scheduled())?.waitsFor != null)
   const waitsFor = 'a backup of db:[db] space:[plain] is running'
-  expect(await scheduled()).toMatchObject({newest: null, error: null, waitsFor})
+  expect(await scheduled()).toMatchObject({newest: null, until: null, error: null, waitsFor})
   await cancel()
   await until('the schedule has made its backup', async () => (await scheduled())?.newest != null)
-  expect(await scheduled()).toMatchObject({error: null, waitsFor: null})
+  expect(await scheduled()).toMatchObject({until: expect.any(String), error: null, waitsFor: null})
   await cli('backup', 'schedule', 'db/plain', '--remove')
 })
 

@@ -79,7 +79,8 @@ export async function listSchedules(
     ...{space: name, storage: record.place, every: spanText(record.every_seconds), keep: spanText(record.keep_seconds)},
     log: record.log_seconds === 0 ? null : spanText(record.log_seconds),
     newest: record.newest?.version_id ?? null,
-    until: record.log_until === undefined ? null : secondText(record.log_until),
+    // The log alone restores nothing.
+    until: record.newest === undefined || record.log_until === undefined ? null : secondText(record.log_until),
     error: record.damage ?? record.error ?? record.log_error ?? null,
     waitsFor: record.waits_for ?? null,
   }))
