@@ -366,6 +366,7 @@ describe('more partitions', () => {
     const asked = change({partition_num: 3})
     await untilState('undoing')
     expect(await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')).toMatchObject({code: 0})
+    expect((await change({partition_num: 3})).msg).toContain('changed back after a cancelled or failed change')
     isHeld = false
     expect((await asked).msg).toContain('document [x]')
   })

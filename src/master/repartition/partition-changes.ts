@@ -50,8 +50,10 @@ export function changesPartitions(update: PartitionUpdate): boolean {
 /** Throws a retryable error while the space is being created, or its partitions are being changed. */
 export function requireSettled(space: Space): void {
   requireCreated(space)
-  if (partitionChangeUnderWay(space) === null) return
-  const detail = `the partitions of space:[${space.name}] are being changed by another request`
+  const change = partitionChangeUnderWay(space)
+  if (change === null) return
+  const cause = change.state === 'undoing' ? 'back after a cancelled or failed change' : 'by another request'
+  const detail = `the partitions of space:[${space.name}] are being changed ${cause}; try again when it has left vearchctl tasks list`
   throw new CodedError('GUARD_FAILED', detail, {retryable: true})
 }
 
