@@ -59,8 +59,8 @@ interface RecordKind<Parsed> {
   prefix?(keys: Keys): string
   /** By default the list `others`. */
   home?(metadata: Metadata, parsed: Parsed): RecordHome
-  /** What the key is for and who writes it. */
-  purpose(parsed: Parsed): Message
+  /** What the key is for and who writes it. By default the text `why.key.KIND`, which then has no parameters. */
+  purpose?(parsed: Parsed): Message
   /** The record describes a process or a task that is running now, so a restore leaves it alone. */
   readonly isTransient?: true
   /** The record has free text of users (`desc`, `reason`) or a place outside the cluster, which redaction hides. */
@@ -109,7 +109,6 @@ const recordKinds = {
     name: 'dbs',
     prefix: ({dbPrefix}) => dbPrefix,
     home: ({dbs}, {id}) => ({map: dbs, id}),
-    purpose: () => say('why.key.db'),
     fields: leaves('id name ps'),
     columns: 'name ps',
   },
@@ -117,7 +116,6 @@ const recordKinds = {
     name: 'spaces',
     prefix: ({spacePrefix}) => spacePrefix,
     home: ({spaces}, {id}) => ({map: spaces, id}),
-    purpose: () => say('why.key.space'),
     hasRemarks: true,
     fields: spaceFields,
     ownFields: leaves('uuid'),
@@ -126,7 +124,6 @@ const recordKinds = {
   spaceConfig: {
     name: 'space-configs',
     prefix: ({spaceConfigPrefix}) => spaceConfigPrefix,
-    purpose: () => say('why.key.spaceConfig'),
     fields: leaves('id db_id engine_cache_size path slow_search_time refresh_interval enable_id_cache'),
     columns: 'db_id refresh_interval engine_cache_size enable_id_cache',
   },
@@ -143,7 +140,6 @@ const recordKinds = {
     name: 'aliases',
     prefix: ({aliasPrefix}) => aliasPrefix,
     home: ({aliases}, {name}) => ({map: aliases, id: name}),
-    purpose: () => say('why.key.alias'),
     fields: leaves('name db_name space_name'),
     columns: 'db_name space_name',
   },
@@ -151,7 +147,6 @@ const recordKinds = {
     name: 'mutes',
     prefix: ({mutePrefix}) => mutePrefix,
     home: ({mutes}) => ({list: mutes}),
-    purpose: () => say('why.key.mute'),
     hasRemarks: true,
     fields: leaves('code subject reason untilMs'),
     isOwn: true,
@@ -171,7 +166,6 @@ const recordKinds = {
     name: 'users',
     prefix: ({userPrefix}) => userPrefix,
     home: ({users}, {name}) => ({map: users, id: name}),
-    purpose: () => say('why.key.user'),
     fields: leaves('name password old_password role_name'),
     ownFields: leaves('secret_hash expires_ms last_used_ms filter'),
     columns: 'role_name',
@@ -180,7 +174,6 @@ const recordKinds = {
     name: 'roles',
     prefix: ({rolePrefix}) => rolePrefix,
     home: ({roles}, {name}) => ({map: roles, id: name}),
-    purpose: () => say('why.key.role'),
     fields: leaves('name operator privileges'),
     ownFields: leaves('confined_to confined_privileges limits'),
     columns: 'privileges',
@@ -218,7 +211,6 @@ const recordKinds = {
     name: 'members',
     prefix: ({memberPrefix}) => memberPrefix,
     home: ({members}, {memberId}) => ({map: members, id: memberId}),
-    purpose: () => say('why.key.member'),
     isTransient: true,
     fields: leaves(
       'name address api_port etcd_port etcd_peer_port etcd_client_port skip_auth pprof_port monitor_port cluster_state command conf unit pid instance version',
@@ -241,19 +233,16 @@ const recordKinds = {
   deletion: {
     name: 'deletions',
     prefix: ({deletionPrefix}) => deletionPrefix,
-    purpose: () => say('why.key.deletion'),
     isOwn: true,
   },
   removal: {
     name: 'removals',
     prefix: ({removalPrefix}) => removalPrefix,
-    purpose: () => say('why.key.removal'),
     isOwn: true,
   },
   replicaChange: {
     name: 'replica-changes',
     prefix: ({replicaChangePrefix}) => replicaChangePrefix,
-    purpose: () => say('why.key.replicaChange'),
     isOwn: true,
     columns: 'id add remove reason state step waits_for',
   },
@@ -266,7 +255,7 @@ const recordKinds = {
     columns: 'version_id status total_tasks completed_tasks place',
   },
   // A restore leaves it out, because the processes that it names are gone.
-  restart: {name: 'restarts', purpose: () => say('why.key.restart'), isTransient: true, isOwn: true},
+  restart: {name: 'restarts', isTransient: true, isOwn: true},
   runningPlan: {
     name: 'running-plans',
     purpose: ({id}) => say('why.key.runningPlan', {id}),
@@ -274,9 +263,9 @@ const recordKinds = {
     hasRemarks: true,
     isOwn: true,
   },
-  indexChange: {name: 'index-changes', purpose: () => say('why.key.indexChange'), isTransient: true, isOwn: true},
-  lastTransfer: {name: 'transfers', purpose: () => say('why.key.lastTransfer'), isOwn: true},
-  notice: {name: 'notices', purpose: () => say('why.key.notice'), hasRemarks: true, isOwn: true},
+  indexChange: {name: 'index-changes', isTransient: true, isOwn: true},
+  lastTransfer: {name: 'transfers', isOwn: true},
+  notice: {name: 'notices', hasRemarks: true, isOwn: true},
   backupSchedule: {
     name: 'backup-schedules',
     prefix: ({backupsPrefix}) => backupsPrefix,
@@ -294,7 +283,6 @@ const recordKinds = {
   duty: {
     name: 'duties',
     prefix: ({dutyPrefix}) => dutyPrefix,
-    purpose: () => say('why.key.duty'),
     isTransient: true,
     value: 'text',
     isOwn: true,
@@ -322,7 +310,6 @@ const recordKinds = {
   unknown: {
     name: 'unknown',
     home: ({strays}) => ({list: strays}),
-    purpose: () => say('why.key.unknown'),
     value: 'text',
   },
 } as const satisfies {readonly [Name in Kind]: RecordKind<Parsed<Name>>}
@@ -367,8 +354,11 @@ export function fieldsOfKind(kind: Kind, {withOwn}: {readonly withOwn: boolean})
   return fields === null || !withOwn ? fields : {...fields, ...ownFields}
 }
 
+/** The kinds without a `purpose`. With this type, the compiler checks that each of them has its text. */
+type PlainKind = {[Name in Kind]: 'purpose' extends keyof (typeof recordKinds)[Name] ? never : Name}[Kind]
+
 export function purposeOf(parsed: ParsedKey): Message {
-  return descriptors[parsed.kind].purpose(parsed as never)
+  return descriptors[parsed.kind].purpose?.(parsed as never) ?? say(`why.key.${parsed.kind as PlainKind}`)
 }
 
 export function isTransient({kind}: ParsedKey): boolean {
