@@ -228,8 +228,7 @@ async function readMetadata(asking: Asking): Promise<Metadata> {
     signal.throwIfAborted()
     reader.add(next.value)
   }
-  reader.revision = source.revision
-  return reader.metadata
+  return {...reader.metadata, revision: source.revision}
 }
 
 async function askStore(asking: Asking): Promise<Answer<MetaStatus>> {

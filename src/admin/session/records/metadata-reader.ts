@@ -62,10 +62,6 @@ export class MetadataReader {
     return new MetadataReader(Object.fromEntries(copied))
   }
 
-  set revision(revision: number) {
-    this.#draft.revision = revision
-  }
-
   add({key, value, createRevision, modRevision, lease}: KeyValue): void {
     const parsed = this.#draft.keys.parse(key)
     this.#draft.bytes += key.length + value.length

@@ -18,8 +18,7 @@ import {MetadataReader} from './metadata-reader.js'
 export async function recordsUnder(meta: MetaReading, prefixes: readonly string[]): Promise<Metadata> {
   const reader = new MetadataReader({keys: meta.keys, place: meta.place, revision: 0})
   for (const prefix of prefixes) for await (const kv of meta.scan(prefix)) reader.add(kv)
-  reader.revision = meta.revision
-  return reader.metadata
+  return {...reader.metadata, revision: meta.revision}
 }
 
 /** For commands that cannot continue without this record. Errors: DATA_CORRUPT if it is not a JSON object. */
