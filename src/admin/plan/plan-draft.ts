@@ -98,7 +98,8 @@ export class PlanDraft {
 
   transfer(partition: PartitionId, to: NodeId): void {
     requireCapability(this.#product, 'transferLeader')
-    const {placement} = this.#changeable(partition)
+    const {observed, placement} = this.observed(partition)
+    requireFilled(observed)
     if (!placement.replicas.includes(to)) throw refused(sentence`partition ${partition} has no replica on node ${to}`)
     requireAlive(this.snapshot, to)
     this.#add({do: 'transferLeader', partition, from: placement.leader, to})
@@ -186,15 +187,9 @@ export class PlanDraft {
     return planOf(content, takenAtMs)
   }
 
-  #changeable(partition: PartitionId) {
-    const found = this.observed(partition)
-    requireFilled(found.observed)
-    return found
-  }
-
   /** `without`: a replica that counts as removed already. */
   #guard(partition: PartitionId, change: ReplicaSetChange, without?: NodeId): void {
-    const {observed, placement} = this.#changeable(partition)
+    const {observed, placement} = this.observed(partition)
     const {snapshot, candidates} = this
     const replicas = placement.replicas.filter((node) => node !== without)
     guardReplicaSet(observed, {...placement, replicas}, change, {snapshot, candidates, force: this.#force})
