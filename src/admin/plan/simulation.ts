@@ -4,7 +4,7 @@
  */
 
 import {type NodeId, nodeId, type PartitionId} from '../../entity/ids.js'
-import {getOrMake} from '../../entity/maps.js'
+import {addTo} from '../../entity/maps.js'
 import type {PartitionInfo, RaftStatus} from '../../entity/report.js'
 import type {PartitionPlacement} from '../diagnosis/placement/candidates.js'
 import type {Metadata} from '../session/records/metadata.js'
@@ -72,24 +72,21 @@ function nodesAfter(
 ): ClusterSnapshot['nodes'] {
   const isNew = (id: PartitionId, node: NodeId) =>
     steps.some((step) => step.do === 'addReplica' && step.partition === id && step.node === node)
-  // For each node that has or gets a changed partition, its new reports of these partitions.
+  // For each node that keeps or gets a changed partition, its new reports of these partitions.
   const reports = new Map<NodeId, PartitionInfo[]>()
-  const reportsOf = (node: NodeId): PartitionInfo[] => getOrMake(reports, node, () => [])
   for (const [id, placement] of placements.changed) {
     const observed = snapshot.partitions.get(id)
     if (observed === undefined) continue
-    for (const node of observed.replicas.keys()) reportsOf(node)
     for (const node of placement.replicas) {
       const info = infoAt(observed, node, placement, isNew(id, node))
-      if (info !== null) reportsOf(node).push(info)
+      if (info !== null) addTo(reports, node, info)
     }
   }
   const nodes = new Map(snapshot.nodes)
-  for (const [node, infos] of reports) {
-    const answer = nodes.get(node)
-    if (answer?.answered !== true) continue
+  for (const [node, answer] of snapshot.nodes) {
+    if (!answer.answered) continue
     const kept = answer.value.partitions.filter(({pid}) => !placements.changed.has(pid))
-    nodes.set(node, {...answer, value: {...answer.value, partitions: [...kept, ...infos]}})
+    nodes.set(node, {...answer, value: {...answer.value, partitions: [...kept, ...(reports.get(node) ?? [])]}})
   }
   return nodes
 }
