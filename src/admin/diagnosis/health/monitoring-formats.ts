@@ -4,12 +4,6 @@ import {type Catalogue, messageText} from '../../messages/message.js'
 import {certainlyNot, type Health, type HealthWord, healthWords} from './health.js'
 
 export const nagiosExit: Readonly<Record<HealthWord, number>> = {OK: 0, DEGRADED: 1, CRITICAL: 2, UNKNOWN: 3}
-const nagiosWord: Readonly<Record<HealthWord, string>> = {
-  OK: 'OK',
-  DEGRADED: 'WARNING',
-  CRITICAL: 'CRITICAL',
-  UNKNOWN: 'UNKNOWN',
-}
 
 export function nagiosText({word, writable, readable, nodes, reasons}: Health, catalogue?: Catalogue): string {
   const [first] = reasons
@@ -23,7 +17,7 @@ export function nagiosText({word, writable, readable, nodes, reasons}: Health, c
     `nodes_silent=${nodes.silent}`,
   ]
   const state = `writable ${writable.count}/${writable.of}, readable ${readable.count}/${readable.of}`
-  return `VEARCH ${nagiosWord[word]} - ${state}${why} | ${figures.join(' ')}`
+  return `VEARCH ${word === 'DEGRADED' ? 'WARNING' : word} - ${state}${why} | ${figures.join(' ')}`
 }
 
 /** The output if no cluster snapshot could be taken. */
