@@ -4,7 +4,6 @@
  */
 
 import type {PartitionId} from '../../../entity/ids.js'
-import {eligibleServers} from '../../../master/spaces/placement.js'
 import {texts} from '../../messages/message.js'
 import {type ClusterSnapshot, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {
@@ -13,9 +12,9 @@ import {
   type ObservedPartition,
   type SpaceListing,
 } from '../../snapshot/observed-partition.js'
-import {listedPartition, replicasByNode} from '../../snapshot/replica-facts.js'
+import {listedPartition} from '../../snapshot/replica-facts.js'
 import {type Cause, cause, raftEvidence, recordEvidence} from '../finding.js'
-import {labelNames} from '../placement/candidates.js'
+import {Candidates, labelNames} from '../placement/candidates.js'
 import {nodeCause} from './why-node.js'
 
 const say = texts({
@@ -50,7 +49,7 @@ export function explainPlacement(snapshot: ClusterSnapshot, id: PartitionId): Ca
     because: [
       routers(snapshot),
       chosen(snapshot, listing, space),
-      ...replicas(snapshot, observed, listing),
+      ...replicas(snapshot, observed),
       ...leader(observed),
       cause(say('placement.start')),
     ],
@@ -86,10 +85,8 @@ function chosen(snapshot: ClusterSnapshot, {space, partition}: SpaceListing, nam
   })
 }
 
-function replicas(snapshot: ClusterSnapshot, observed: ObservedPartition, {space}: SpaceListing): Cause[] {
-  const load = replicasByNode(snapshot)
-  const {resource_name: resourceName, db_id} = space.value
-  const dbServers = snapshot.metadata.dbs.get(db_id)?.value.ps ?? []
+function replicas(snapshot: ClusterSnapshot, observed: ObservedPartition): Cause[] {
+  const candidates = new Candidates(snapshot)
   return intendedReplicas(observed).map((node) => {
     const record = snapshot.metadata.servers.get(node)
     if (record === undefined) return cause(say('placement.replica.gone', {node}))
@@ -98,11 +95,10 @@ function replicas(snapshot: ClusterSnapshot, observed: ObservedPartition, {space
       return cause(say('placement.replica.cordoned', {node}), {evidence: [recordEvidence(cordon, {...cordon.value})]})
     }
     if (record.value.deleted_file !== undefined) return nodeCause(snapshot, node)
-    const isEligible = eligibleServers([record.value], {resourceName, dbServers, cordoned: new Set()}).length > 0
     const {ip, rpc_port, resource_name: pool, private: isPrivate} = record.value
     const address = `${ip}:${rpc_port}`
-    const message = isEligible
-      ? say('placement.replica.eligible', {node, address, pool, load: load.get(node) ?? 0})
+    const message = candidates.isEligible(observed, node)
+      ? say('placement.replica.eligible', {node, address, pool, load: candidates.loadOf(node)})
       : say('placement.replica.moved', {node, pool, isPrivate})
     return cause(message, {evidence: [recordEvidence(record, {resource_name: pool, private: isPrivate, ip})]})
   })
