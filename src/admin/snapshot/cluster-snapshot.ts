@@ -76,15 +76,9 @@ export function isAlive({metadata}: Pick<SnapshotFacts, 'metadata'>, node: NodeI
   return metadata.servers.has(node)
 }
 
-/** Whether the node's lease is alive but the node does not answer. */
-export function isUnreachable({metadata, nodes}: SnapshotFacts, node: NodeId): boolean {
-  return metadata.servers.has(node) && nodes.get(node)?.answered === false
-}
-
 /** Whether any server answered. Without a report, nothing is known of the running replicas. */
 export function hasNodeReports({nodes}: Pick<SnapshotFacts, 'nodes'>): boolean {
-  for (const answer of nodes.values()) if (answer.answered) return true
-  return false
+  return [...nodes.values()].some(({answered}) => answered)
 }
 
 /** The name of a db, also if only the index of names still has it. */

@@ -24,7 +24,7 @@ import type {Change, GuardedWriter} from '../../session/changes/guarded-writer.j
 import {type Objection, proposal} from '../../session/changes/proposal.js'
 import type {Listing} from '../../session/listing.js'
 import type {Session} from '../../session/session.js'
-import {type ClusterSnapshot, isAlive, isUnreachable, spaceName} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, isAlive, spaceName} from '../../snapshot/cluster-snapshot.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {
   hasLostMajority,
@@ -179,7 +179,7 @@ function awayFrom(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeI
 }
 
 function isAway(snapshot: ClusterSnapshot, node: NodeId): boolean {
-  return !isAlive(snapshot, node) || isUnreachable(snapshot, node)
+  return !isAlive(snapshot, node) || snapshot.nodes.get(node)?.answered === false
 }
 
 function emptyPlace(snapshot: ClusterSnapshot, observed: ObservedPartition): NodeId {

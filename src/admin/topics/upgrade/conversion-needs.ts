@@ -6,7 +6,7 @@ import {hasOldEngine} from '../../../entity/stored-formats.js'
 import {reservedShare} from '../../../ps/server/resources.js'
 import {type Finding, ofCluster, ofNode, type Severity, type Subject} from '../../diagnosis/finding.js'
 import {elapsedText, type Message, texts} from '../../messages/message.js'
-import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
+import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
 import type {ServerProcess} from './format-changes.js'
 
 const say = texts({
@@ -37,9 +37,7 @@ const costMs = {partition: 1_000, document: 0.3, dimension: 0.000_6}
 export function serverConversions(snapshot: ClusterSnapshot, processes: readonly ServerProcess[]): ServerConversion[] {
   const nodes = processes.flatMap(({nodes, formats}) => (hasOldEngine(formats) ? nodes : []))
   return nodes.flatMap((node) => {
-    const answer = snapshot.nodes.get(node)
-    if (answer?.answered !== true) return []
-    const {partitions, stats} = answer.value
+    const {partitions = [], stats = null} = nodeReport(snapshot, node) ?? {}
     const replicas = partitions.filter(({doc_num: documents}) => documents > 0)
     if (replicas.length === 0) return []
     let [documents, largestBytes, ms] = [0, 0, 0]
