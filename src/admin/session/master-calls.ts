@@ -13,6 +13,7 @@ import {CodedError, configError, networkReason} from '../../errors/coded-error.j
 import {errorCodes, errorNameOf, etcdUnreachable} from '../../errors/codes.js'
 import {neverSent} from '../../errors/never-sent.js'
 import {isPassing} from '../../errors/passing-errors.js'
+import type {Credentials} from '../../http/auth.js'
 import {etcdRefusal, isStoreFull} from '../../meta/etcd-refusal.js'
 import {type HttpCall, type HttpReply, type HttpTls, httpCall} from './http-call.js'
 import {objectOrNull} from './loose-json.js'
@@ -25,11 +26,9 @@ export interface MasterReply {
   readonly clockMs: number | null
 }
 
-export interface MasterCallsOptions {
+export interface MasterCallsOptions extends Credentials {
   /** URLs without a path. */
   readonly masters: readonly string[]
-  readonly user: string
-  readonly password: string
   readonly tls: HttpTls | null
   readonly signal: AbortSignal
   /** The kind of server at these URLs. Routers use the same envelope as masters. */

@@ -5,14 +5,13 @@
 import type {NodeId} from '../../entity/ids.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
+import type {Address} from '../../env/net/network.js'
 import {someAtOnce} from '../../env/tasks/some-at-once.js'
 import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import type {PsCaller, PsMethod, PsRequest, PsResponse} from '../../rpc/ps-api.js'
 
-export interface NodeAddress {
+export interface NodeAddress extends Address {
   readonly id: NodeId
-  readonly host: string
-  readonly port: number
 }
 
 export type NodeAnswer<T> = {readonly node: NodeId; readonly ms: number} & (

@@ -4,6 +4,7 @@
  * No record is left out: unreadable ones are in `broken`, and those of an unknown kind in `strays`.
  */
 
+import type {MasterConfig} from '../../../config/config.js'
 import type {Alias} from '../../../entity/alias.js'
 import type {Db} from '../../../entity/db.js'
 import type {DbId, NodeId, PartitionId, SpaceId} from '../../../entity/ids.js'
@@ -28,12 +29,10 @@ export interface UnreadableRecord extends Omit<StoredRecord<Uint8Array>, 'lease'
   readonly reason: string
 }
 
-export interface MasterMember extends Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'> {
+type MasterPlace = Pick<MasterConfig, 'address' | 'api_port' | 'etcd_client_port' | 'etcd_peer_port'>
+
+export interface MasterMember extends Pick<StartedServer, 'command' | 'conf' | 'unit' | 'pid'>, Partial<MasterPlace> {
   readonly name: string
-  readonly address?: string
-  readonly api_port?: number
-  readonly etcd_client_port?: number
-  readonly etcd_peer_port?: number
 }
 
 export interface LockRecord {
