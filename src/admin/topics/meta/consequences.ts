@@ -20,6 +20,8 @@ export interface Consequence extends Loss, Pick<AutomaticAction, 'job' | 'does'>
   readonly isNew: boolean
 }
 
+const noLoss: Loss = {docs: null, bytes: null, isLastCopy: false}
+
 /**
  * Combines the restored metadata with what the servers of the live cluster hold. The exit status is `critical` if the restoration
  * would cause the loss of a last copy, and `degraded` if it would cause any other action that is not already due.
@@ -35,19 +37,16 @@ export async function simulateRestore(session: Session, {changes}: PreparedChang
   const now = await collectSnapshot(session)
   const then = clusterSnapshot({...now, metadata: metadataOf(restored, kvs.values())})
   const isAlready = new Set(nextAutomaticActions(now).map(nameOf))
-  const rows = nextAutomaticActions(then).map((action): Consequence => {
-    const loss = 'loses' in action ? action.loses : null
-    return {
+  const rows = nextAutomaticActions(then).map(
+    (action): Consequence => ({
       job: action.job,
       does: action.does,
       subject: subjectOf(action),
       node: 'node' in action ? action.node : null,
-      docs: loss?.docs ?? null,
-      bytes: loss?.bytes ?? null,
-      isLastCopy: loss?.isLastCopy ?? false,
+      ...('loses' in action ? action.loses : noLoss),
       isNew: !isAlready.has(nameOf(action)),
-    }
-  })
+    }),
+  )
   const fresh = rows.filter(({isNew}) => isNew)
   const exit = fresh.some(({isLastCopy}) => isLastCopy) ? 'critical' : fresh.length > 0 ? 'degraded' : 'ok'
   const silent = [...now.metadata.startedServers.keys()].filter((node) => now.nodes.get(node)?.answered !== true)
