@@ -3,12 +3,12 @@
 import type {NodeId} from '../../entity/ids.js'
 import type {Server} from '../../entity/server.js'
 import {shellCommand} from '../../entity/shell-word.js'
-import type {Space} from '../../entity/space.js'
 import type {MetaReading} from '../../meta/reading.js'
 import type {Metadata} from '../session/records/metadata.js'
 import {recordsUnder} from '../session/records/records.js'
 import type {Session} from '../session/session.js'
 import {newestMetadataBackup} from './backup-log.js'
+import {spaceName} from './cluster-snapshot.js'
 import {wholeMetadata} from './remembered-metadata.js'
 import type {FormerRecords} from './snapshot-facts.js'
 
@@ -30,9 +30,8 @@ export async function formerRecords(session: Session, current: MetaReading): Pro
 export async function formerSpaceNames(session: Session, current: MetaReading): Promise<ReadonlyMap<string, string>> {
   const copy = await wholeMetadata(session, current)
   if (copy === null) return new Map()
-  const {spaces, dbs} = await recordsUnder(copy, [copy.keys.dbPrefix, copy.keys.spacePrefix])
-  const nameOf = ({db_id: db, name}: Space) => `${dbs.get(db)?.value.name ?? `#${db}`}/${name}`
-  return new Map([...spaces.values()].map(({key, value}) => [key, nameOf(value)]))
+  const metadata = await recordsUnder(copy, [copy.keys.dbPrefix, copy.keys.spacePrefix])
+  return new Map([...metadata.spaces.values()].map(({key, value}) => [key, spaceName({metadata}, value)]))
 }
 
 /** See `Metadata.formerServers`; undefined if no such server is found. */
