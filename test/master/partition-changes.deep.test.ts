@@ -1,4 +1,4 @@
-import {afterAll, afterEach, beforeAll, expect} from 'vitest'
+import {afterAll, afterEach, beforeAll, expect, vi} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
 import {partitionRole} from '../../src/entity/partition-change.js'
 import {CodedError} from '../../src/errors/coded-error.js'
@@ -231,7 +231,37 @@ describe('more partitions', () => {
     expect(await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')).toMatchObject({code: 0})
     expect(await asked).toMatchObject({code: 8, msg: expect.stringContaining('cancelled on request')})
     await until('the new ones are removed', () => held().join() === '1,2,3,4,5,6')
-    expect((await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')).msg).toContain('can be cancelled')
+    expect((await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')).msg).toContain('none is under way')
+  })
+
+  test.each([
+    ['cancelled', {code: 1, msg: expect.stringContaining('was undone, or replaced by a later one')}],
+    ['completed', {code: 0}],
+  ])('that were %s are reported so by a master that sees only the next change', async (end, answer) => {
+    await withMonths()
+    let isCopied = false
+    for (const {behaviour} of harness.servers)
+      behaviour.copyDocuments = async () => ({
+        docid: 0,
+        nextDocid: isCopied ? 0 : 9_000,
+        waiting: 0,
+        isSealed: isCopied,
+      })
+    const lagging = await harness.addMaster()
+    const {view} = lagging.master.dependencies
+    const listening = vi.spyOn(view, 'onChange').mockReturnValue(() => {})
+    const asked = lagging.call('PUT', '/dbs/d/spaces/s?timeout=60000', {partition_num: 3})
+    await until('the request waits', () => listening.mock.calls.length > 0)
+    await untilState('copying')
+    if (end === 'cancelled') await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')
+    else isCopied = true
+    await untilState(end === 'cancelled' ? 'undone' : 'done')
+    isCopied = false
+    void change({partition_num: 4}).catch(() => {})
+    await until('it sees the next change', () => [...view.spaces.values()][0]?.partition_change?.partition_num === 4)
+    for (const [notify] of listening.mock.calls) notify([], view.revision)
+    expect(await asked).toMatchObject(answer)
+    await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')
   })
 
   test('get the settings that change while documents are copied', async () => {

@@ -109,8 +109,9 @@ export class PartitionChanges {
     return amend(this.dependencies.repository.store, call, async () => {
       const stored = await findCreatedSpace(this.dependencies, dbName, name, call)
       const change = partitionChangeUnderWay(stored.value)
+      const why = change === null ? 'none is under way' : 'the new partitions have begun to serve'
       if (change === null || change.state === 'switching')
-        throw refused(`no change of the partitions of space:[${name}] can be cancelled`)
+        throw refused(`no change of the partitions of space:[${name}] can be cancelled: ${why}`)
       const error = change.error ?? {code: errorCodes.CANCELED.code, msg: cancelledOnRequest}
       const cancelled: PartitionChange = {...change, state: 'undoing', error}
       const space = {...stored.value, partition_change: cancelled, version: stored.value.version + 1}
@@ -255,7 +256,13 @@ export class PartitionChanges {
     const space = view.spaces.get(id)
     if (space === undefined) throw new CodedError('SPACE_NOT_EXIST', `space:[${name}] was deleted`)
     const {id: last, state, error} = space.partition_change ?? {}
-    if (last !== begun?.id || state !== 'undone') return space
+    if (last !== begun?.id) {
+      // The view has skipped the end of the change. If it was completed, its partitions serve.
+      if (begun?.partitions.some((made) => space.partitions.some(({id}) => id === made.id))) return space
+      const detail = `the change of the partitions of space:[${name}] was undone, or replaced by a later one; look at the space`
+      throw new CodedError('GUARD_FAILED', detail, {outcome: 'unknown'})
+    }
+    if (state !== 'undone') return space
     throw new CodedError(errorNameOf(error?.code ?? errorCodes.UNKNOWN_ERROR.code), error?.msg ?? '')
   }
 }
