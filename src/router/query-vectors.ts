@@ -7,7 +7,7 @@ import {limits} from '../entity/limits.js'
 import type {Space} from '../entity/space.js'
 import {paramError} from '../errors/coded-error.js'
 import type {WireSearch} from '../rpc/ps-messages.js'
-import {isTakenAsRead, readVector, textHint} from './vector-parser.js'
+import {holdsFloatsOf, readVector, textHint} from './vector-parser.js'
 
 /** One element of `vectors`, as the client sent it. */
 export interface VectorQuery {
@@ -63,7 +63,7 @@ function readVectorQuery(space: Space, query: VectorQuery) {
   const vector = vectorFields(space).find(({name}) => name === field)
   if (vector === undefined) throw paramError(`field:[${field}] is not vector type`)
   const dimension = vector.length
-  const values = featureOf(query)
+  const values = featureOf(vector, query.feature)
   const count = values.length / dimension
   if (count === 0 || !Number.isInteger(count)) {
     throw paramError(
@@ -73,16 +73,17 @@ function readVectorQuery(space: Space, query: VectorQuery) {
   if (count > limits.queries.max)
     throw paramError(`${count} query vectors in one request, at most ${limits.queries.max}`)
   if (!formats.includes(format)) throw paramError(`unknow vector process format:[${format}]`)
-  const isReady = query.feature instanceof FloatList && isTakenAsRead(vector)
+  const isReady = holdsFloatsOf(vector, query.feature) && !vector.isNormalised
   const {buffer, byteOffset, byteLength} = isReady ? query.feature.floats : readFeatures(vector, values)
   const wire = {field, features: new Uint8Array(buffer, byteOffset, byteLength)}
   const isBounded = (query.value ?? query.minScore ?? query.maxScore) !== undefined
   return {field, count, dimension, values: values.length, wire: isBounded ? {...wire, ...bounds(query)} : wire}
 }
 
-function featureOf({feature}: VectorQuery): ArrayLike<unknown> {
+function featureOf(field: VectorField, sent: unknown): ArrayLike<unknown> {
+  if (holdsFloatsOf(field, sent)) return sent.floats
+  const feature = FloatList.asWritten(sent)
   if (feature === undefined) throw paramError('vector embedding is null')
-  if (feature instanceof FloatList) return feature.floats
   if (typeof feature === 'string') {
     const floats = floatsOfBase64(feature)
     if (floats === null) throw paramError(`vector embedding can not be read: ${textHint}`)

@@ -21,8 +21,8 @@ export type VectorFormat = Pick<VectorField, 'name' | 'length' | 'metric' | 'isN
 
 /** Reads the vector of a document. Throws PARAM_ERROR. */
 export function parseVector(field: VectorFormat, value: unknown): Float32Array {
-  const read = value instanceof FloatList && value.floats.length === field.length ? value.floats : null
-  if (read !== null && isTakenAsRead(field)) return read
+  const read = holdsFloatsOf(field, value) && value.floats.length === field.length ? value.floats : null
+  if (read !== null && !field.isNormalised) return read
   const values = read ?? requireValues(field.name, FloatList.asWritten(value))
   if (values.length !== field.length) throw wrongLength(field, values)
   // Floats that were just decoded from base64 are checked and normalised in place.
@@ -31,9 +31,9 @@ export function parseVector(field: VectorFormat, value: unknown): Float32Array {
   return vector
 }
 
-/** Whether the floats of a `FloatList` need no check and no change. */
-export function isTakenAsRead({isNormalised, metric}: VectorFormat): boolean {
-  return !isNormalised && metric !== 'Hamming'
+/** Whether the floats that were read with the body can be used. Rounding would hide that a number is no byte of a binary vector. */
+export function holdsFloatsOf({metric}: VectorFormat, value: unknown): value is FloatList {
+  return value instanceof FloatList && metric !== 'Hamming'
 }
 
 /** Fills `target` with the vector that begins at position `from`, as the cluster keeps it. Throws PARAM_ERROR. */

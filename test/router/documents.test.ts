@@ -84,6 +84,8 @@ describe('binary vectors', () => {
     [[1, 256], 'binary vector embedding value overflows constant: 256'],
     [[-1, 0], 'binary vector embedding value overflows constant: -1'],
     [[0.5, 0], 'binary vector embedding can not to uint8 0.5'],
+    [[0.1, 0], 'binary vector embedding can not to uint8 0.1'],
+    [[254.999999, 0], 'binary vector embedding can not to uint8 254.999999'],
     [[0, 0, 0], 'embedding length'],
   ])('refuse %j in a document and in a search', async (v, message) => {
     const {msg} = await upsert([{v}], bits)
