@@ -319,7 +319,8 @@ describe('node start --detach', () => {
     const names = ['--rpc-port', '--raft-heartbeat-port', '--raft-replicate-port']
     const ports = (await freePorts(3)).flatMap((port, at) => [names[at] ?? '', String(port)])
     const words = ['node', 'start', 'ps', '--detach', '--pid-file', pidFile, '--log-file', logFile, '--conf', conf]
-    expect((await runCli([...words, ...ports], {environment: {VEARCH_HOST_ZONE: 'east'}})).code).toBe(0)
+    const environment = {VEARCH_HOST_ZONE: 'east', AWS_SECRET_ACCESS_KEY: 'a=b\nc'}
+    expect((await runCli([...words, ...ports], {environment})).code).toBe(0)
     const [pid, valid] = await Promise.all([readFile(pidFile, 'utf8'), readFile(conf, 'utf8')])
     await writeFile(conf, `${valid}\nbroken = "`)
     expect((await json('node', 'restart', '3', '-y')).body.error?.code).toBe('CONFIG_ERROR')
@@ -327,7 +328,11 @@ describe('node start --detach', () => {
     await Promise.all([writeFile(conf, valid), writeFile(logFile, '')])
     expect((await runCli(['node', 'restart', '3', '-y', '--conf', cluster.conf], {input: ''})).code).toBe(0)
     expect((await json('meta', 'get', 'server/3')).body.data?.[0]?.value).toMatchObject({host_zone: 'east'})
-    if (process.platform === 'linux') expect(await readFile(logFile, 'utf8')).not.toBe('')
+    if (process.platform === 'linux') {
+      expect(await readFile(logFile, 'utf8')).not.toBe('')
+      const variables = await readFile(`/proc/${Number(await readFile(pidFile, 'utf8'))}/environ`, 'utf8')
+      expect(variables.split('\0')).toContain('AWS_SECRET_ACCESS_KEY=a=b\nc')
+    }
     expect((await run('node', 'stop', '3', '-y')).code).toBe(0)
     await until('the server has ended', async () => (await readFile(pidFile).catch(() => null)) === null, 30_000)
   })

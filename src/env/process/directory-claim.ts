@@ -129,6 +129,12 @@ export async function outputFileOf(pid: number): Promise<string | null> {
   return found?.isFile() ? path : null
 }
 
+/** Returns the variables with which a process was started, on Linux; none if this user may not inspect it. */
+export async function environmentOf(pid: number): Promise<NodeJS.ProcessEnv> {
+  const text = await readFile(`/proc/${pid}/environ`, 'utf8').catch(() => '')
+  return Object.fromEntries([...text.matchAll(/([^=\0]+)=([^\0]*)/g)].map(([, name, value]) => [name, value]))
+}
+
 /**
  * Finds where the process of a claim has open files: in or below the directory with the mark `here`, or in or below
  * another one that has the claim too. A claim whose name has no mark yet may have got one there since.

@@ -11,7 +11,7 @@ import {sentence} from '../../../entity/sentence.js'
 import type {Server, StartedServer} from '../../../entity/server.js'
 import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-word.js'
 import {assertOwnData} from '../../../env/process/data-owner.js'
-import {outputFileOf} from '../../../env/process/directory-claim.js'
+import {environmentOf, outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
 import {CodedError, configError, isError, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
 import {readIdentity} from '../../../ps/server/node-identity.js'
@@ -168,11 +168,12 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
   requireConfig(await readConfig(session.env, conf))
   await assertOwnData([directory], 'restart')
   const output = await outputFileOf(running.pid)
-  const start = {words, output, waitMs: session.options.timeoutMs, defaults: server ? labelVariables(server) : {}}
-  return {conf, start, node, process: running}
+  // The server may have variables that this command lacks, such as its keys for S3.
+  const defaults = {...(server && labelVariables(server)), ...(await environmentOf(running.pid))}
+  return {conf, start: {words, output, waitMs: session.options.timeoutMs, defaults}, node, process: running}
 }
 
-/** A server may have got these from an environment that this command does not have. */
+/** Unlike the other variables, these are known on every operating system. */
 function labelVariables({host_ip, host_rack, host_zone}: Server): NodeJS.ProcessEnv {
   return {VEARCH_HOST_IP: host_ip, VEARCH_HOST_RACK: host_rack, VEARCH_HOST_ZONE: host_zone}
 }
