@@ -85,7 +85,8 @@ export function isUnforeseen(thrown: unknown): boolean {
 /** The text of a failed connection. If Node has tried several addresses, its error has only a code. */
 export function networkReason(thrown: unknown): string {
   if (!(thrown instanceof Error)) return String(thrown)
-  return thrown.message === '' ? ((thrown as NodeJS.ErrnoException).code ?? thrown.name) : thrown.message
+  const reasonOfOpenSsl = /error:[\dA-F]{8}:[^:]*:[^:]*:([^:]+)/.exec(thrown.message)?.[1]
+  return reasonOfOpenSsl ?? (thrown.message || ((thrown as NodeJS.ErrnoException).code ?? thrown.name))
 }
 
 export function paramError(detail: Text, options: CodedErrorOptions = {}): CodedError {

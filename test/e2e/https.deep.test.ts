@@ -55,6 +55,7 @@ http_mutual = true
     expect(await program.dbs()).toContain('shop')
     await untilHealthy(cluster.conf)
     await expectMismatchesToBlameNoProcess(cluster.conf, tables, authority.ca_file)
+    await expectRefusalsToBeExplained(cluster.conf, authority)
     await copyFile(renewed.key_file, key_file)
     await copyFile(renewed.cert_file, cert_file)
     await until('the renewed certificate is used', async () => (await ask(own))[1] === 'renewed', 30_000)
@@ -64,6 +65,32 @@ http_mutual = true
     await authority.remove()
   }
 })
+
+/** Asks with the cluster's configuration file, and with other client certificates in the flags. */
+async function expectRefusalsToBeExplained(conf: string, authority: Authority): Promise<void> {
+  const create = async (...flags: string[]) =>
+    (await runJson(['db', 'create', 'own', '-y', '--conf', conf, ...flags])).body.error
+  const flagsOf = ({cert_file, key_file}: {cert_file: string; key_file: string}) => [
+    '--cert',
+    cert_file,
+    '--key',
+    key_file,
+  ]
+  const [own, old] = [await authority.sign('own', '127.0.0.1', 'clientAuth'), await authority.sign('old')]
+  await authority.renew('old', -1)
+  expect((await create(...flagsOf(old)))?.message).toContain('the client certificate expired at')
+  const ofServer = await authority.sign('server', '127.0.0.1', 'serverAuth')
+  expect((await create(...flagsOf(ofServer)))?.message).toContain('lacks clientAuth')
+  expect(await create('--cacert', authority.ca_file)).toMatchObject({
+    outcome: 'rejected',
+    message: expect.stringMatching(/:\d+: tlsv13 alert certificate required$/),
+  })
+  expect(await create(...flagsOf({...own, key_file: old.key_file}))).toMatchObject({
+    outcome: 'rejected',
+    message: expect.stringMatching(/:\d+: key values mismatch$/),
+  })
+  expect(await create(...flagsOf(own))).toBeUndefined()
+}
 
 /** Asks a healthy cluster with copies of its configuration file in which `[tls]` is wrong. */
 async function expectMismatchesToBlameNoProcess(conf: string, tables: string, ca_file: string): Promise<void> {

@@ -35,11 +35,16 @@ export class Authority {
     return join(this.directory, 'ca.pem')
   }
 
-  /** Signs a certificate for a server at `address`. */
-  async sign(name: string, address = '127.0.0.1'): Promise<{readonly cert_file: string; readonly key_file: string}> {
+  /** Signs a certificate for a server at `address`. `usage` restricts its extended key usage. */
+  async sign(
+    name: string,
+    address = '127.0.0.1',
+    usage?: string,
+  ): Promise<{readonly cert_file: string; readonly key_file: string}> {
     const [cert_file, key_file] = [join(this.directory, `${name}.pem`), this.keyOf(name)]
     const signer = ['-CA', this.ca_file, '-CAkey', this.keyOf('ca')]
     const subject = ['-subj', `/CN=${name}`, '-addext', `subjectAltName=IP:${address}`]
+    if (usage !== undefined) subject.push('-addext', `extendedKeyUsage=${usage}`)
     await openssl(
       'req',
       '-x509',

@@ -172,15 +172,15 @@ export class Connections {
     return {ca, certificate, key, isInsecure: tls.isInsecure, checksHost: true}
   }
 
-  /** For requests to masters and routers. */
+  /** For requests to masters and routers. Flags that give only a certificate keep the CA of `[tls]`. */
   async httpTls(): Promise<HttpTls | null> {
     const given = await this.#givenTls()
-    if (given !== null) return given
-    const secured = await this.#securedHttp()
-    if (secured === null) return null
-    const {ca, cert, key} = await this.#callerTls(secured)
-    const files = {ca: ca as Buffer, certificate: (cert ?? null) as Buffer | null, key: (key ?? null) as Buffer | null}
-    return {...files, isInsecure: false, checksHost: secured.verify_host}
+    const secured = given?.ca || given?.isInsecure ? null : await this.#securedHttp()
+    if (secured === null) return given
+    // With a certificate in the flags, that of the configuration need not be readable.
+    const {ca, cert, key} = await this.#callerTls(given ? {...secured, mutual: false, http_mutual: false} : secured)
+    const own = given ?? {certificate: (cert ?? null) as Buffer | null, key: (key ?? null) as Buffer | null}
+    return {...own, ca: ca as Buffer, isInsecure: false, checksHost: secured.verify_host}
   }
 
   /** The account and the certificates with which masters and routers are asked. */
@@ -234,9 +234,9 @@ export class Connections {
     return etcdAddress(await this.config()).endpoints
   }
 
-  /** That of the flags, or else that of `[tls]`. */
+  /** That of the flags if they name a CA, or else that of `[tls]`. */
   async etcdTls(): Promise<Pick<EtcdStoreOptions, 'tls'>> {
-    if (this.target.tls !== null || this.target.conf === null) return etcdTls(await this.#givenTls())
+    if (this.target.tls?.ca || this.target.conf === null) return etcdTls(await this.#givenTls())
     const {etcdAccess} = await import('../../node/etcd-address.js')
     const {tls} = await etcdAccess(this.env.disk, await this.config())
     return tls === undefined ? {} : {tls}

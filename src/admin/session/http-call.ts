@@ -54,12 +54,20 @@ export async function httpCall(
       const answer = (bytes: Buffer) => resolve({status: reply.statusCode ?? 0, body: bytes.toString(), clockMs})
       readToEnd(reply, bodyBytesMax, tooLarge).then(answer, reject)
     })
-    call.on('error', reject)
+    call.on('error', (error) => withCertificateFault(error, tls).then(reject, () => reject(error)))
     if (silenceMs !== undefined) call.on('timeout', () => call.destroy())
     if (probeEveryMs !== undefined)
       endIfSilent(call, `${new URL(url).origin}/?probe`, {...how, headers, tls, silenceMs: probeEveryMs})
     call.end(body ?? undefined)
   })
+}
+
+/** A server that refuses a client certificate hangs up without a reason. */
+async function withCertificateFault(error: NodeJS.ErrnoException, tls: HttpTls | null): Promise<Error> {
+  if (error.code !== 'ECONNRESET' || tls?.certificate == null) return error
+  const {clientCertificateFault} = await import('../../env/net/certificate.js')
+  const fault = clientCertificateFault(tls.certificate, systemClock.wallMs())
+  return fault === null ? error : Object.assign(error, {message: `${error.message}; ${fault}`})
 }
 
 /** Nothing else ends a call to a frozen server. One that refuses the probe may be finishing its requests before it stops. */

@@ -16,6 +16,15 @@ export function expiryOf(pem: Uint8Array): Expiry {
   return {name: subject.replaceAll('\n', ', '), expiresAtMs: Date.parse(validTo)}
 }
 
+/** Why a server would refuse this certificate of a client; null if the certificate alone shows no reason. */
+export function clientCertificateFault(pem: Uint8Array, nowMs: number): string | null {
+  const {validTo, keyUsage} = new X509Certificate(Buffer.from(pem))
+  if (Date.parse(validTo) <= nowMs) return `the client certificate expired at ${new Date(validTo).toISOString()}`
+  // The object identifier of clientAuth.
+  const isForClients = keyUsage?.includes('1.3.6.1.5.5.7.3.2') ?? true
+  return isForClients ? null : 'the extendedKeyUsage of the client certificate lacks clientAuth'
+}
+
 /**
  * The certificate that expires first in the chain of the listener at `address`, the CA included. Null if there is no
  * handshake in time. The chain is not verified, because an expired one would end the handshake; nothing is sent after it.
