@@ -40,6 +40,7 @@ const pauses = {firstMs: 200, mostMs: 5_000}
 const silenceMaxMs = 60_000
 /** A bucket that has never answered is given up sooner, so that its error comes before the timeout of a command. */
 const firstContact = {silenceMaxMs: 25_000, attemptsMax: 2}
+const untrustedAdvice = '; set NODE_EXTRA_CA_CERTS to its CA for commands, masters and partition servers'
 const silenceCodes = ['UND_ERR_CONNECT_TIMEOUT', 'UND_ERR_HEADERS_TIMEOUT']
 /** Far more than any object of a backup has. */
 const answerBytesMax = 128 * 1024 * 1024
@@ -228,9 +229,10 @@ export class S3Store implements ObjectStore {
       return paramError(`${this.place} refused the request: ${detail}`)
     if (code === 'ERR_SSL_WRONG_VERSION_NUMBER')
       return paramError(`${this.place} does not use TLS; name it with http://`)
+    const advice = /^(?:UNABLE_TO_|.*SELF_SIGNED)/.test(code ?? '') ? untrustedAdvice : ''
     // The message of a failure may have the access key in it.
     const cause = thrown instanceof S3Failure ? undefined : thrown
-    return new CodedError('SERVICE_UNAVAILABLE', `${this.place}: ${detail}`, {retryable: true, cause})
+    return new CodedError('SERVICE_UNAVAILABLE', `${this.place}: ${detail}${advice}`, {retryable: true, cause})
   }
 
   #withoutKeys(text: string): string {

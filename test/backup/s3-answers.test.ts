@@ -1,9 +1,13 @@
 /** Answers that S3's API does not allow, as proxies and other programs give them, and rare ones that it allows. */
-import {afterAll, beforeAll, beforeEach, describe, expect, test} from 'vitest'
+import {once} from 'node:events'
+import {createServer} from 'node:https'
+import type {AddressInfo} from 'node:net'
+import {afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test} from 'vitest'
 import type {ObjectStore} from '../../src/backup/object-calls.js'
 import {openObjectStore} from '../../src/backup/object-store.js'
 import {silentLog} from '../../src/env/log.js'
 import {systemEnv} from '../../src/env/system-env.js'
+import {Authority} from '../harness/certificates.js'
 import {type MockAnswer, S3Mock, s3Error} from './s3-mock.js'
 
 const system = systemEnv(silentLog)
@@ -179,4 +183,16 @@ describe('a listing', () => {
     answerWith(pages)
     expect(await calls.names()).toEqual(names)
   })
+})
+
+test('a storage with a private CA is refused, with the variable that makes it trusted', async () => {
+  const authority = await Authority.make()
+  onTestFinished(() => authority.remove())
+  const {cert, key} = await authority.certificates('storage')
+  const server = createServer({cert: Buffer.from(cert), key: Buffer.from(key)}).listen(0, '127.0.0.1')
+  onTestFinished(() => void server.close())
+  await once(server, 'listening')
+  const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`
+  const secured = openObjectStore({...mock.storage, endpoint, isSecure: true}, env)
+  await expect(secured.read('k')).rejects.toThrow('set NODE_EXTRA_CA_CERTS to its CA')
 })
