@@ -1273,6 +1273,16 @@ function lagging(cluster: ClusterFixture, match: number): void {
   cluster.raft(1, 1, {Replicas: {...status.Replicas, 2: {...progress, Match: match}}})
 }
 
+test('a replica of Vearch lags if it has the log but has not applied it', () => {
+  const snapshot = fixture((cluster) => {
+    cluster.settings = {...cluster.settings, raftDiffCount: 10}
+    cluster.edit(keys.server(nodeId(2)), {version: {build_version: 'v3.5.9'}})
+    cluster.raft(2, 1, {Applied: 80})
+  })
+  const messages = findingsOf(checkOf('VC119'), snapshot).map(({message}) => messageText(message))
+  expect(messages).toEqual(['node 2 is 20 log entries behind (limit: 10)'])
+})
+
 test('a replica that has never answered its leader has no known lag', () => {
   const snapshot = fixture((cluster) => {
     cluster.settings = {...cluster.settings, raftDiffCount: 10}

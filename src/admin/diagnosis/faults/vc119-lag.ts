@@ -27,17 +27,15 @@ function* lagging({partitions, settings}: ClusterSnapshot): Iterable<Found> {
     const {id, raft, change} = observed
     if (raft === null) continue
     const commit = Number(raft.status.Commit)
-    for (const [node, {Match}] of Object.entries(raft.status.Replicas ?? {})) {
-      const lag = commit - Number(Match)
+    for (const {node, lag} of lags(observed)) {
       // A new replica has to catch up first.
-      if (lag <= settings.raftDiffCount || change?.add === Number(node)) continue
-      const isKnown = lags(observed).some((one) => one.node === Number(node))
-      if (!isKnown) continue
+      if (lag <= settings.raftDiffCount || change?.add === node) continue
+      const Match = Number(raft.status.Replicas?.[node]?.Match)
       const source = {from: 'node', node: raft.by, question: 'raft_status'} as const
       yield {
         subject: ofPartition(id),
         message: say('VC119', {node, lag, allowed: settings.raftDiffCount}),
-        evidence: [evidence(source, {Commit: commit, node, Match: Number(Match)})],
+        evidence: [evidence(source, {Commit: commit, node: String(node), Match})],
         next: `vearchctl partitions show ${id}`,
       }
     }
