@@ -1,5 +1,6 @@
 import {type ScheduledBackups, scheduleFaults} from '../../../entity/backup-schedule.js'
 import {isoTime} from '../../../entity/date.js'
+import {shellCommand} from '../../../entity/shell-word.js'
 import {texts} from '../../messages/message.js'
 import {doctorCheck, ofSpace, recordEvidence} from '../finding.js'
 
@@ -35,12 +36,12 @@ export const vc175 = doctorCheck({
       const [fault] = scheduleFaults(state, takenAtMs / 1_000)
       if (fault === undefined) continue
       // A backup that is late without a failure is usually still running, and its task says what it waits for.
-      const next = fault === 'old' ? 'vearchctl tasks list' : `vearchctl backup schedule ${name}`
+      const next = fault === 'old' ? 'vearchctl tasks list' : shellCommand`vearchctl backup schedule ${name}`
       yield {
         subject: ofSpace(name),
         message: messages[fault](),
         evidence: [recordEvidence(record, {place: state.place, newest: newest?.version_id ?? null})],
-        next: fault === 'lost' ? `vearchctl backup list ${name} --from STORAGE` : next,
+        next: fault === 'lost' ? shellCommand`vearchctl backup list ${name} --from STORAGE` : next,
       }
     }
   },

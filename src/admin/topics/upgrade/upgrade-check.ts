@@ -167,9 +167,7 @@ function versionFindings(snapshot: ClusterSnapshot, nodes: readonly RunningNode[
     ...newer.map(({version, subject}) =>
       critical('newer', subject, say('upgrade.newer', {version, own}), 'vearchctl node list --columns id,role,version'),
     ),
-    ...foreign.map(([node]) =>
-      critical('foreign', ofNode(node), say('upgrade.foreign'), 'vearchctl documents import --help'),
-    ),
+    ...foreign.map(([node]) => critical('foreign', ofNode(node), say('upgrade.foreign'), 'vearchctl migrate --help')),
     ...findingsOf(vc128, snapshot),
   ]
 }
