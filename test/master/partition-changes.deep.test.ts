@@ -259,7 +259,7 @@ describe('more partitions', () => {
     isCopied = false
     void change({partition_num: 4}).catch(() => {})
     await until('it sees the next change', () => [...view.spaces.values()][0]?.partition_change?.partition_num === 4)
-    for (const [notify] of listening.mock.calls) notify([], view.revision)
+    for (const [notify] of listening.mock.calls) notify([])
     expect(await asked).toMatchObject(answer)
     await harness.call('DELETE', '/dbs/d/spaces/s/partition_change')
   })

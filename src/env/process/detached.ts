@@ -36,7 +36,7 @@ export function startDetached(
   const child = spawn(process.execPath, [program, ...words], {
     detached: true,
     stdio: ['ignore', file, file, 'pipe'],
-    env: {...childEnvironment({...defaults, ...process.env}), [pipeVariable]: String(pipe), [detachedVariable]: '1'},
+    env: {...childEnvironment(defaults), ...childEnvironment(), [pipeVariable]: String(pipe), [detachedVariable]: '1'},
   })
   if (typeof output === 'string') closeSync(file as number)
   const line = child.stdio[pipe] as Readable
