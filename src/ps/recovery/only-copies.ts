@@ -21,16 +21,6 @@ export interface StrandedData {
   readonly registration: Pick<Registration, 'spaces'>
 }
 
-interface Copies {
-  /** The other replicas form a quorum, so they continue without this one. */
-  readonly elsewhere: readonly PartitionId[]
-  /** Another replica exists and answers reads, but there is no quorum without this one: no writes and no membership changes. */
-  readonly halved: readonly PartitionId[]
-  readonly onlyHere: readonly PartitionId[]
-  /** Partitions for which no space lists this server. */
-  readonly unlisted: readonly PartitionId[]
-}
-
 /** A message lists at most this many ids. */
 const namedMax = 10
 
@@ -58,10 +48,14 @@ export function keepData(data: StrandedData): Text {
   if (partitions.length === 0) {
     return sentence`${directories.join(', ')} contains no partitions. Keep it anyway, and start with another, empty directory (--data-dir).`
   }
-  return joined([keep(data), ...advice(data, copiesOf(data))], '\n')
+  return joined([keep(data), ...advice(data)], '\n')
 }
 
-function copiesOf({node, partitions, registration: {spaces}}: StrandedData): Copies {
+function keep({directories, partitions}: StrandedData): Text {
+  return sentence`Do not delete, empty or reuse ${directories.join(', ')}, which contains ${named(partitions)}. Keep it as it is, and make a backup copy.`
+}
+
+function advice({node, partitions, registration: {spaces}}: StrandedData): Text[] {
   const replicas = new Map(
     spaces.flatMap((space) => everyPartition(space).map(({id, replicas = []}) => [id, replicas])),
   )
@@ -70,19 +64,13 @@ function copiesOf({node, partitions, registration: {spaces}}: StrandedData): Cop
       const nodes = replicas.get(id) ?? []
       return nodes.includes(node) && isSuch(nodes.length - 1, nodes.length)
     })
-  return {
-    elsewhere: of((others, all) => others * 2 > all),
-    halved: of((others, all) => others > 0 && others * 2 <= all),
-    onlyHere: of((others) => others === 0),
-    unlisted: partitions.filter((id) => replicas.get(id)?.includes(node) !== true),
-  }
-}
-
-function keep({directories, partitions}: StrandedData): Text {
-  return sentence`Do not delete, empty or reuse ${directories.join(', ')}, which contains ${named(partitions)}. Keep it as it is, and make a backup copy.`
-}
-
-function advice({node}: StrandedData, {elsewhere, halved, onlyHere, unlisted}: Copies): Text[] {
+  // The other replicas form a quorum, so they continue without this one.
+  const elsewhere = of((others, all) => others * 2 > all)
+  // Another replica exists and answers reads, but there is no quorum without this one: no writes and no membership changes.
+  const halved = of((others, all) => others > 0 && others * 2 <= all)
+  const onlyHere = of((others) => others === 0)
+  // Partitions for which no space lists this server.
+  const unlisted = partitions.filter((id) => replicas.get(id)?.includes(node) !== true)
   const lines: Text[] = []
   if (elsewhere.length > 0) {
     lines.push(
