@@ -3,7 +3,7 @@
  * commands and stages.
  */
 
-import {fieldColumns, type View} from '../output/view.js'
+import {fieldColumns, type View, viewOf} from '../output/view.js'
 import type {Words} from '../words.js'
 
 export interface CheatLine {
@@ -49,11 +49,5 @@ export const cheatSheet: readonly CheatLine[] = [
 
 /** Only the table is translated: programs get the rows in English. */
 export function cheatView({fixed}: Words): View<CheatLine> {
-  return {
-    columns: {
-      ...fieldColumns('about', 'type'),
-      does: {get: ({does}) => fixed(does)},
-    },
-    name: ({type}) => type,
-  }
+  return viewOf('type', {...fieldColumns('about', 'type'), does: {get: ({does}) => fixed(does)}})
 }
