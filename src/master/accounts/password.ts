@@ -11,13 +11,7 @@ import {promisify} from 'node:util'
 import type {Random} from '../../env/random.js'
 import {Pool} from '../../env/tasks/pool.js'
 
-interface Cost {
-  readonly N: number
-  readonly r: number
-  readonly p: number
-}
-
-const cost: Cost = {N: 16_384, r: 8, p: 1}
+const cost = {N: 16_384, r: 8, p: 1}
 const saltBytes = 16
 const hashBytes = 32
 /** Limits on the cost that a stored record can demand. */
@@ -59,8 +53,8 @@ export class PasswordHasher {
     return parseHash(stored) === null ? equalInConstantTime(password, stored) : null
   }
 
-  #derive(password: string, salt: Buffer, {N, r, p}: Cost, bytes: number): Promise<Buffer> {
-    return this.#pool.run(() => scryptAsync(password, salt, bytes, {N, r, p, maxmem: 2 * memoryBytesMax}))
+  #derive(password: string, salt: Buffer, options: ScryptOptions, bytes: number): Promise<Buffer> {
+    return this.#pool.run(() => scryptAsync(password, salt, bytes, {...options, maxmem: 2 * memoryBytesMax}))
   }
 }
 
