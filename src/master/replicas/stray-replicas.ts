@@ -8,23 +8,17 @@
  * store, in this order, and the group is asked. If a later change has created the replica anew, its server refuses to retire it
  * (`retireReplica`).
  */
-import type {NodeId, PartitionId} from '../../entity/ids.js'
 import {isUnderWay} from '../../entity/replica-change.js'
 import {identityOf} from '../../entity/space.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {members} from '../../raft/membership.js'
 import type {Call, Dependencies} from '../dependencies.js'
-import {callServer, onEach} from '../servers/partition-servers.js'
+import {callServer, onEach, type ReplicaPlace} from '../servers/partition-servers.js'
 import {observeGroup} from './observe-group.js'
 
 /** The time between two checks. Stray replicas are rare, and there is no hurry. */
 const paceMs = 2_000
 const retireTimeoutMs = 30_000
-
-interface Suspect {
-  readonly partition: PartitionId
-  readonly node: NodeId
-}
 
 export class StrayReplicas {
   #checkedAtMs = Number.NEGATIVE_INFINITY
@@ -46,7 +40,7 @@ export class StrayReplicas {
   }
 
   /** A partition whose members have never changed has no stray replicas. */
-  #suspects(): Suspect[] {
+  #suspects(): ReplicaPlace[] {
     const {view} = this.dependencies
     return [...view.servers.values()].flatMap(({name: node, p_ids: held = []}) =>
       held.flatMap((partition) => {
@@ -59,7 +53,7 @@ export class StrayReplicas {
   }
 
   /** Returns the directory where the replica is now, or null if it is not a stray replica or is gone. */
-  async #retire({partition: partitionId, node}: Suspect, call: Call): Promise<string | null> {
+  async #retire({partition: partitionId, node}: ReplicaPlace, call: Call): Promise<string | null> {
     const {dependencies} = this
     const change = (await dependencies.repository.replicaChange(partitionId, call))?.value
     if (change === undefined || isUnderWay(change)) return null

@@ -18,6 +18,8 @@ const concurrentMax = 64
 export const reportTimeoutMs = 3_000
 const leaderHopsMax = 3
 
+export type ReplicaPlace = {readonly partition: PartitionId; readonly node: NodeId}
+
 export type CallOutcome<T> = {readonly ok: true; readonly value: T} | {readonly ok: false; readonly error: CodedError}
 
 /** Runs `work` on every item, at most `concurrentMax` at once. Each outcome has its item, and they are in the order of the items. */

@@ -18,12 +18,11 @@ import {fieldsIn, putRecord, type Stored, unchanged} from '../../meta/repository
 import type {KeyValue, Operation} from '../../meta/store.js'
 import {amend, asRead, type ConditionalWrite, replacing} from '../amend.js'
 import {type Call, type Dependencies, wallSeconds} from '../dependencies.js'
-import {callServer, onEach} from '../servers/partition-servers.js'
+import {callServer, onEach, type ReplicaPlace} from '../servers/partition-servers.js'
 import type {Claim} from '../session.js'
 import type {Background} from '../tasks/background.js'
 
 type Placed = Pick<Partition, 'id' | 'replicas'>
-type Replica = {readonly partition: PartitionId; readonly node: NodeId}
 
 interface RemovalOptions {
   /** The grace period before the replicas are deleted. */
@@ -179,7 +178,7 @@ export class SpaceRemoval {
   async #deleteReplicas(
     {pending, name, space_id: id, space_uuid: uuid}: Removal,
     call: Call,
-  ): Promise<readonly Replica[]> {
+  ): Promise<readonly ReplicaPlace[]> {
     const {view, log} = this.dependencies
     const reachable = pending.flatMap(({partition, nodes, unused: isUnused = false}) =>
       nodes.filter((node) => view.servers.has(node)).map((node) => ({partition, node, isUnused})),
@@ -191,7 +190,7 @@ export class SpaceRemoval {
     const outcomes = await onEach(reachable, ({partition: partitionId, node, isUnused}) =>
       callServer(this.dependencies, node, 'deletePartition', {partitionId, isUnused, ...named}, call, timeoutMs),
     )
-    const done: Replica[] = []
+    const done: ReplicaPlace[] = []
     for (const outcome of outcomes) {
       const {partition, node} = outcome.item
       // If the node's replica belongs to another space, the node has none of this space.
@@ -229,7 +228,7 @@ export function replicasOf(partitions: readonly Placed[], changes: readonly Repl
   }))
 }
 
-export function withoutReplicas(pending: Removal['pending'], replicas: readonly Replica[]): Removal['pending'] {
+export function withoutReplicas(pending: Removal['pending'], replicas: readonly ReplicaPlace[]): Removal['pending'] {
   const done = new Set(replicas.map(({partition, node}) => replicaKey(partition, node)))
   return pending
     .map((left) => ({...left, nodes: left.nodes.filter((node) => !done.has(replicaKey(left.partition, node)))}))
