@@ -84,7 +84,7 @@ class Loader {
   #value(key: string, row: ConfigKey<unknown>, written: WrittenValue | undefined): unknown {
     if (written === undefined) return this.#absent(key, row)
     const reading = row.read(written.value)
-    if (reading === null || reading.isInstead) return this.#wrong(key, row, {value: written.value, reading})
+    if (reading === null || reading.isInstead) return this.#wrong(key, row, written.value, reading)
     if (this.#isLegible(key, written.value)) {
       return this.#keep(key, row, reading.value, {from: 'file', line: written.line})
     }
@@ -98,11 +98,7 @@ class Loader {
   }
 
   /** Reports a value that is not allowed, and returns the one in its place. */
-  #wrong(
-    key: string,
-    row: ConfigKey<unknown>,
-    {value, reading}: {readonly value: unknown; readonly reading: Reading<unknown> | null},
-  ): unknown {
+  #wrong(key: string, row: ConfigKey<unknown>, value: unknown, reading: Reading<unknown> | null): unknown {
     const text = sentence`must be ${new Sentence([row.expects])}, not ${row.isSecret ? 'another type' : show(value)}`
     const hint = wayToWrite(row, value)
     if (reading === null || this.isStrict) {

@@ -49,8 +49,8 @@ export async function tableLines(
   const pick = <T>(items: readonly T[]) => items.filter((_, at) => rooms[at] !== 0)
   const isBelow = ({text}: Cell, at: number) => text !== nothing && widthOf(text) > (rooms[at] ?? 0) && !hidden.has(at)
   const inRow = (cells: readonly Cell[]) => cells.map((cell, at) => (isBelow(cell, at) ? {...cell, text: '…'} : cell))
-  const table = {columns: pick(columns), rows: rows.map((cells) => pick(inRow(cells))), natural: pick(rooms)}
-  const lines = await alignedLines(table, options, widthOf)
+  const shownRows = rows.map((cells) => pick(inRow(cells)))
+  const lines = await alignedLines(pick(columns), shownRows, pick(rooms), options, widthOf)
   if (lines === null) return recordLines(columns, rows, options, widthOf)
   const headLines = lines.length - rows.length
   const lineBelow = ({text, tone}: Cell, at: number) => {
@@ -111,15 +111,11 @@ function sumOf(numbers: readonly number[]): number {
   return numbers.reduce((sum, each) => sum + each, 0)
 }
 
-interface TableContent {
-  readonly columns: readonly TableColumn[]
-  readonly rows: readonly (readonly Cell[])[]
-  readonly natural: readonly number[]
-}
-
 /** Returns one line for the header and for each row, or null if shortened columns would not fit either. */
 async function alignedLines(
-  {columns, rows, natural}: TableContent,
+  columns: readonly TableColumn[],
+  rows: readonly (readonly Cell[])[],
+  natural: readonly number[],
   {headers, colors, width}: TableOptions,
   widthOf: WidthOf,
 ): Promise<readonly string[] | null> {

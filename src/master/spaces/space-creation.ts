@@ -79,9 +79,7 @@ export class SpaceCreation {
     try {
       const {store} = this.dependencies.repository
       reserved = await this.#reservations.run(() =>
-        amend(store, {signal: call.signal}, () =>
-          this.#reserve(dbName, plan, {...candidates, claim, slots: content?.slots}, call),
-        ),
+        amend(store, call, () => this.#reserve(dbName, plan, candidates, claim, content?.slots, call)),
       )
       return await this.#build(reserved, claim.key, content, call)
     } catch (thrown) {
@@ -111,12 +109,9 @@ export class SpaceCreation {
   async #reserve(
     dbName: string,
     plan: SpacePlan,
-    {
-      servers,
-      held,
-      claim,
-      slots,
-    }: LiveCandidates & {readonly claim: Claim; readonly slots: readonly number[] | undefined},
+    {servers, held}: LiveCandidates,
+    claim: Claim,
+    slots: readonly number[] | undefined,
     {signal}: Call,
   ): Promise<Amendment<Space>> {
     const {repository, view, random} = this.dependencies
