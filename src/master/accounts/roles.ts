@@ -15,7 +15,7 @@ import {
 } from '../../entity/role.js'
 import {CodedError, paramError} from '../../errors/coded-error.js'
 import {absent, putRecord} from '../../meta/repository.js'
-import {amend, asRead} from '../amend.js'
+import {amend, replacing} from '../amend.js'
 import {type Call, type Dependencies, requireValidName} from '../dependencies.js'
 import {deleteWithinOwn, findRole, type Requester, requireWithinOwn} from './grantor.js'
 
@@ -58,14 +58,13 @@ export class Roles {
     const changes = checked(privileges)
     if (!['', 'Grant', 'Revoke'].includes(operator))
       throw paramError(`operator:[${operator}] should be Grant or Revoke`)
-    const key = repository.keys.role(name)
     return amend(repository.store, call, async () => {
       const stored = await repository.role(name, call)
       if (stored === null) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
       const before = shownRole(stored.value)
       const role = bounded({...before, name, privileges: changed(before.privileges ?? {}, operator, changes)}, bounds)
       await this.#requireNoStronger(operator === 'Grant' ? role : stored.value, 'change', requester, call)
-      return {transaction: {compare: asRead(key, stored), then: [putRecord(key, storedRole(role))]}, result: role}
+      return {...replacing(stored, storedRole(role)), result: role}
     })
   }
 

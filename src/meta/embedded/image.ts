@@ -11,7 +11,7 @@ import {open, type RootDatabase, type Transaction} from 'lmdb'
 import type {Disk} from '../../env/disk.js'
 import {type DirectoryLock, lockDirectory} from '../../env/process/directory-lock.js'
 import {assert} from '../../errors/assert.js'
-import {CodedError} from '../../errors/coded-error.js'
+import {CodedError, toCodedError} from '../../errors/coded-error.js'
 import {databasesMax, type LmdbDatabases, openDatabases} from './databases.js'
 import {Draft} from './draft.js'
 import {EtcdFault} from './faults.js'
@@ -44,8 +44,7 @@ export class StoreImage {
     } catch (thrown) {
       await lock.release()
       if (thrown instanceof CodedError) throw thrown
-      const reason = thrown instanceof Error ? thrown.message : String(thrown)
-      throw new CodedError('DATA_CORRUPT', `${this.directory}: ${reason}`, {cause: thrown})
+      throw new CodedError('DATA_CORRUPT', `${this.directory}: ${toCodedError(thrown).detail}`, {cause: thrown})
     }
   }
 
