@@ -97,12 +97,9 @@ export class EtcdWatch {
 
   /** An etcd that was restored or wiped counts its revisions anew, so a wait for the old revisions could be endless. */
   #resumed({header}: IWatchResponse): void {
-    const clusterId = header.cluster_id
-    if (this.#clusterId !== null && this.#clusterId !== clusterId) {
-      this.#clusterId = clusterId
-      throw new HistoryLost('a different etcd cluster responds')
-    }
-    this.#clusterId = clusterId
+    const isOtherCluster = this.#clusterId !== null && this.#clusterId !== header.cluster_id
+    this.#clusterId = header.cluster_id
+    if (isOtherCluster) throw new HistoryLost('a different etcd cluster responds')
     if (Number(header.revision) < this.#seen) throw new HistoryLost(`etcd went back to revision ${header.revision}`)
     if (this.#isInterrupted)
       this.calls.env.log.info('meta.watch.resumed', {prefix: this.prefix, revision: header.revision})

@@ -44,13 +44,11 @@ const pageKeysMax = 1_000
 
 export class EtcdStore implements MetaStore {
   readonly #calls: EtcdCalls
-  readonly #env: EtcdEnv
   readonly #closing = new AbortController()
   #maintenance: EtcdMaintenance | null = null
 
   constructor(options: EtcdStoreOptions, env: EtcdEnv) {
     this.#calls = new EtcdCalls(options, env)
-    this.#env = env
   }
 
   async get(key: string, options: GetOptions = {}): Promise<KeyValue | null> {
@@ -71,12 +69,12 @@ export class EtcdStore implements MetaStore {
 
   async *pages(prefix: string, options: RangeOptions = {}): AsyncGenerator<Snapshot, void, void> {
     const {signal, timeoutMs, keysOnly = false} = options
-    const endsAtMs = timeoutMs === undefined ? null : this.#env.clock.nowMs() + timeoutMs
+    const endsAtMs = timeoutMs === undefined ? null : this.#calls.env.clock.nowMs() + timeoutMs
     let {revision} = options
     let {key, range_end: end} = prefixRange(prefix)
     for (;;) {
       const request = {key, range_end: end, limit: pageKeysMax, keys_only: keysOnly, revision: revision ?? 0}
-      const leftMs = endsAtMs === null ? undefined : endsAtMs - this.#env.clock.nowMs()
+      const leftMs = endsAtMs === null ? undefined : endsAtMs - this.#calls.env.clock.nowMs()
       const bounds = withoutUndefined({signal, timeoutMs: leftMs})
       const page = await this.#calls.repeatable(bounds, (etcd, limits) => etcd.kv.range(request, limits))
       revision ??= Number(page.header.revision)
@@ -100,9 +98,9 @@ export class EtcdStore implements MetaStore {
     const {then, otherwise = []} = transaction
     const writes = [...then, ...otherwise].some(({type}) => type !== 'get')
     if (!writes) return this.#calls.repeatable(options, send)
-    await this.#env.failpoints.hit('meta.transaction.before')
+    await this.#calls.env.failpoints.hit('meta.transaction.before')
     const result = await this.#calls.once(options, send)
-    await this.#env.failpoints.hit('meta.transaction.after')
+    await this.#calls.env.failpoints.hit('meta.transaction.after')
     return result
   }
 
@@ -161,12 +159,12 @@ export class EtcdStore implements MetaStore {
   }
 
   async memberReports(options?: CallOptions): Promise<readonly EtcdMemberReport[]> {
-    this.#maintenance ??= new EtcdMaintenance(this.#calls.options, this.#env)
+    this.#maintenance ??= new EtcdMaintenance(this.#calls.options, this.#calls.env)
     return this.#maintenance.reports(options)
   }
 
   async protection(options?: CallOptions): Promise<Pick<MetaStatus, 'hasLogin' | 'hasTls'>> {
-    this.#maintenance ??= new EtcdMaintenance(this.#calls.options, this.#env)
+    this.#maintenance ??= new EtcdMaintenance(this.#calls.options, this.#calls.env)
     const [hasLogin, members] = await Promise.all([
       this.#maintenance.asksForLogin(options),
       this.#maintenance.members(options),

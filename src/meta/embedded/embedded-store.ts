@@ -62,10 +62,8 @@ export class EmbeddedStore implements MetaStore {
   readonly failed: Promise<CodedError>
   readonly #mvcc: MvccStore
   readonly #server: GrpcServer | null
-  readonly #directory: string
 
   constructor(options: EmbeddedOptions, env: MvccEnv) {
-    this.#directory = options.directory
     let fail: (error: CodedError) => void = () => {}
     this.failed = new Promise((resolve) => {
       fail = resolve
@@ -208,7 +206,7 @@ export class EmbeddedStore implements MetaStore {
       version: servedEtcdVersion,
       dbBytes: this.#mvcc.bytesOnDisk,
       revision: this.#mvcc.revision,
-      endpoint: this.#server?.address ?? this.#directory,
+      endpoint: this.#server?.address ?? this.#mvcc.options.directory,
     }))
   }
 }
