@@ -151,10 +151,10 @@ export class PartitionCheckpointing {
     return nowMs >= this.#rest.tidyAtMs ? this.#inTurn(() => this.#tidy()) : null
   }
 
-  async #advance(): Promise<void> {
+  async #advance(keptCount = checkpointsKept, {isPinning = false} = {}): Promise<void> {
     await this.#assertRoom()
     await this.#write()
-    await this.#keepOnly(checkpointsKept)
+    await this.#keepOnly(keptCount, {isPinning})
   }
 
   /**
@@ -162,9 +162,7 @@ export class PartitionCheckpointing {
    * after it. The risk is that one damaged image costs this replica; a full disk, however, stops every partition of the node.
    */
   async #unpin(): Promise<void> {
-    await this.#assertRoom()
-    await this.#write()
-    await this.#keepOnly(1, {isPinning: true})
+    await this.#advance(1, {isPinning: true})
     this.parts.events.info('partition.log.unpinned', {checkpointedIndex: this.#last.index})
   }
 
