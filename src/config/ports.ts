@@ -48,7 +48,7 @@ function listeners(values: readonly ConfigValue[]): Listener[] {
 }
 
 export function isLoopback(address: string): boolean {
-  return address === 'localhost' || address === '::1' || address.startsWith('127.')
+  return /^(localhost|127(\.\d+){3}|::1)$/.test(address)
 }
 
 interface Machines {

@@ -27,6 +27,11 @@ test.each<[string, Partial<typeof valid>, string[]]>([
     ['warning 6 global.skip_auth'],
   ],
   [
+    'no authentication at an address that only begins like loopback',
+    {global: `${valid.global}\nskip_auth = true`, masters: ['127.example.com']},
+    ['warning 6 global.skip_auth', 'note null masters'],
+  ],
+  [
     'a signkey that the documentation uses as an example',
     {global: valid.global.replace('long and secret', 'secret')},
     ['warning 5 global.signkey'],
