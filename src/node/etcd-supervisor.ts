@@ -46,7 +46,8 @@ const healthPollMs = 20
  */
 const unhealthyMs = 2_000
 const peerTimeoutMs = 500
-const restartBackoffMs = [200, 500, 1_000, 2_000, 5_000]
+/** By the number of failed starts in a row. */
+const restartBackoffMs = [200, 500, 1_000]
 /** A child that ran for at least this time does not count as a failed start. */
 const earlyMs = 2_000
 const earlyDeathsMax = 3
@@ -184,8 +185,7 @@ export class EtcdSupervisor {
         this.#fail(this.#gaveUp(reason))
         return
       }
-      const backoffMs = restartBackoffMs[Math.min(this.#earlyDeaths, restartBackoffMs.length - 1)] ?? 0
-      await clock.sleep(backoffMs, signal).catch(() => {})
+      await clock.sleep(restartBackoffMs[this.#earlyDeaths] ?? 0, signal).catch(() => {})
     }
   }
 
