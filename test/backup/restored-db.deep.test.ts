@@ -178,6 +178,9 @@ test('a restore of a db warns of a space whose backup did not complete, and tell
   const first = await backUp({interrupts: true})
   expect(await restore('--as first')).toMatchObject(lacking(first))
   expect(await cluster.ask('GET', '/dbs/first/spaces')).toMatchObject([{space_name: 'a'}])
+  await cluster.ask('POST', '/dbs/direct')
+  const request = {command: 'restore', directory: place, source_db_name: 'pair'}
+  expect(await cluster.ask('POST', '/backup/dbs/direct', request)).toMatchObject({left_out: ['b']})
   await backUp({interrupts: false})
   expect(await restore('--as second')).toMatchObject({code: 0, stderr: expect.not.stringContaining('different times')})
   const third = await backUp({interrupts: true})

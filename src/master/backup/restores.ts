@@ -38,6 +38,9 @@ export interface RestoreRequest {
 /** `log_until`: a restore to this second would have writes that this one leaves out. */
 type BegunRestore = BegunBackup & {readonly log_until?: number | undefined}
 
+/** `left_out`: the spaces in the storage that lack the version, or a complete backup. */
+type BegunRestores = BegunBackup & {readonly left_out?: readonly string[]}
+
 interface Origin {
   readonly source: BackedUpSpace
   readonly backup: SpaceBackup
@@ -94,7 +97,7 @@ export class Restores {
   }
 
   /** Restores every space that has the requested version in the storage; without a version, every space from its newest backup. */
-  async beginAll(dbName: string, request: RestoreRequest, call: Call): Promise<BegunBackup> {
+  async beginAll(dbName: string, request: RestoreRequest, call: Call): Promise<BegunRestores> {
     const {value: db} = await findDb(this.dependencies, dbName, call)
     const store = openObjectStore(request.storage, this.env)
     const source = {cluster: this.parts.cluster, db: db.name, ...request.source}
@@ -114,7 +117,8 @@ export class Restores {
       begun = await this.begin(dbName, space, {...request, source: {...request.source, space}}, call)
     }
     if (begun === null) throw noBackup(store, `db:[${source.db}] of cluster ${source.cluster}`, request.version, [])
-    return {backup_id: begun.backup_id, version_id: begun.version_id}
+    const left_out = [...new Set(found.map(({space}) => space))].filter((space) => !spaces.has(space))
+    return {backup_id: begun.backup_id, version_id: begun.version_id, ...(left_out.length > 0 && {left_out})}
   }
 
   #contentOf({backup, run, source}: Origin, {storage, at}: RestoreRequest, task: RunningTask): SpaceContent {
