@@ -25,6 +25,7 @@ export const accountsChinese = {
     '它没有 API 密钥，并且会忽略角色的限定范围和限额',
   'give each team a cluster of its own': '请为每个团队使用单独的集群',
   'the API key {name} is in use, and its last day is {day}': 'API 密钥 {name} 正在使用，其有效期的最后一天是 {day}',
+  'the API key {name} was in use, and expired on {day}': 'API 密钥 {name} 曾在使用，已于 {day} 过期',
   'the spaces of role {name} take {used} of its limit of storage': '角色 {name} 的表空间已占用其存储限额的 {used}',
   'the storage of a role is nearly used up': '角色的存储限额即将用尽',
   'At its limit, the upserts, updates, restores and undeletions of a role are refused. Delete spaces or documents, or raise the limit with vearchctl role set. Deleted documents count until their segments are merged, which POST /index/forcemerge does at once.':

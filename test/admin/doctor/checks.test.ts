@@ -1273,6 +1273,16 @@ function lagging(cluster: ClusterFixture, match: number): void {
   cluster.raft(1, 1, {Replicas: {...status.Replicas, 2: {...progress, Match: match}}})
 }
 
+test.each([
+  [60_000, 'is in use, and its last day is'],
+  [-60_000, 'was in use, and expired on'],
+])('an API key with %d ms left is reported as it is', (leftMs, text) => {
+  const key = {name: 'app', expires_ms: nowMs + leftMs, last_used_ms: nowMs - 120_000}
+  const snapshot = fixture((cluster) => cluster.records.set(keys.user('app'), key))
+  const messages = findingsOf(checkOf('VC185'), snapshot).map(({message}) => messageText(message))
+  expect(messages).toEqual([expect.stringContaining(text)])
+})
+
 test('a replica of Vearch lags if it has the log but has not applied it', () => {
   const snapshot = fixture((cluster) => {
     cluster.settings = {...cluster.settings, raftDiffCount: 10}

@@ -3,7 +3,10 @@ import {isExpiring} from '../../../entity/user.js'
 import {texts} from '../../messages/message.js'
 import {doctorCheck, keyEvidence} from '../finding.js'
 
-const say = texts({VC185: 'the API key {name} is in use, and its last day is {day}'})
+const say = texts({
+  VC185: 'the API key {name} is in use, and its last day is {day}',
+  'VC185.expired': 'the API key {name} was in use, and expired on {day}',
+})
 
 export const vc185 = doctorCheck({
   code: 'VC185',
@@ -19,7 +22,10 @@ export const vc185 = doctorCheck({
       const {name, expires_ms: endMs} = value
       yield {
         subject: {kind: 'key', name: key},
-        message: say('VC185', {name, day: new Date(endMs).toISOString().slice(0, 10)}),
+        message: say(endMs <= takenAtMs ? 'VC185.expired' : 'VC185', {
+          name,
+          day: new Date(endMs).toISOString().slice(0, 10),
+        }),
         evidence: [keyEvidence(snapshot, key, {value: endMs})],
         next: shellCommand`vearchctl user show ${name}`,
       }
