@@ -71,8 +71,8 @@ export class BackupScheduler {
   async remove(db: string, space: string, call: Call): Promise<void> {
     const {keys, store} = this.#parts.dependencies.repository
     const key = keys.backupSchedule(await findDbName(this.#parts.dependencies, db, call), space)
-    if ((await store.get(key, call)) === null)
-      throw paramError(`db:[${db}] space:[${space}] has no schedule of its own`)
+    const subject = space === everySpace ? `db:[${db}]` : `db:[${db}] space:[${space}]`
+    if ((await store.get(key, call)) === null) throw paramError(`${subject} has no schedule of its own`)
     await store.transact({then: [{type: 'delete', key}]}, call)
   }
 
