@@ -197,8 +197,9 @@ export class Master {
     this.restores = new Restores(dependencies, options, {
       ...{tasks, creation: this.creation, session: this.#taskSession, cluster},
     })
+    const allowed = config.global.backup_endpoints ?? []
     this.backupScheduler = new BackupScheduler(
-      {dependencies, env: options, backups: this.backups, cluster, allowed: config.global.backup_endpoints ?? []},
+      {dependencies, env: options, backups: this.backups, contact: this.contact, cluster, allowed},
       duty(backupSchedulesTask),
     )
     const strays = new StrayReplicas(dependencies)

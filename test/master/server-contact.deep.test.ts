@@ -1,4 +1,7 @@
-import {afterAll, afterEach, beforeAll, expect, vi} from 'vitest'
+import {mkdtemp, rm} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
+import {join} from 'node:path'
+import {afterAll, afterEach, beforeAll, expect, onTestFinished, vi} from 'vitest'
 import {CodedError} from '../../src/errors/coded-error.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {until} from '../harness/until.js'
@@ -34,7 +37,7 @@ async function start(servers: number): Promise<RunningMaster> {
 }
 
 function isolate({rpc}: RunningMaster) {
-  return vi.spyOn(rpc, 'call').mockRejectedValue(new CodedError('TIMEOUT'))
+  return vi.spyOn(rpc, 'call').mockRejectedValue(new CodedError('TIMEOUT', '', {retryable: true}))
 }
 
 /** Returns whether the master stands back after each of the pings. */
@@ -54,6 +57,31 @@ test('another master completes the change that an isolated master has begun', as
   expect(await ping(first, 3)).toEqual([false, false, true])
   await untilHeldBy('m2')
   expect(await changed).toMatchObject({code: 0, data: {partition_num: 3}})
+})
+
+test('an isolated master gives up its scheduled backup', async () => {
+  const only = await start(1)
+  const directory = await mkdtemp(join(tmpdir(), 'isolated-'))
+  onTestFinished(() => rm(directory, {recursive: true, force: true}))
+  await harness.call('POST', '/dbs/d')
+  await harness.call('POST', '/dbs/d/spaces', spaceBody('s'))
+  isolate(only)
+  const schedule = {directory, every_seconds: 3_600, keep_seconds: 3_600, log_seconds: 0}
+  expect(await harness.call('PUT', '/backup/dbs/d/schedule', schedule)).toMatchObject({code: 0})
+  const progress = () => only.master.backups.tasks.progress('backup', {db: 'd', space: 's'}, call)
+  await until('the backup waits', async () => (await progress()).waits_for !== undefined)
+  await ping(only, 3)
+  await until('the backup has failed', async () => (await progress()).status === 'failed')
+  expect((await progress()).error).toContain('the master reaches no partition server')
+})
+
+test('an isolated master tells probes alone that it is cut off', async () => {
+  const only = await start(1)
+  const answers = () => Promise.all(['/?probe', '/'].map(async (path) => (await only.call('GET', path)).data.cut_off))
+  expect(await answers()).toEqual([undefined, undefined])
+  isolate(only)
+  await ping(only, 6)
+  expect(await answers()).toEqual([true, undefined])
 })
 
 test('an isolated master resumes the duties that nobody takes', async () => {

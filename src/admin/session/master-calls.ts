@@ -103,7 +103,7 @@ export class MasterCalls {
     throw new CodedError('SERVICE_UNAVAILABLE', detail, {outcome: mayHaveActed ? 'unknown' : 'rejected', hint})
   }
 
-  /** The probe has no account, and any reply will do, except that of a master which says that it does not reach etcd. */
+  /** The probe has no account, and any reply will do, except that of a master which says that it is cut off. */
   async #probe(signal: AbortSignal): Promise<void> {
     const probe = {method: 'GET', headers: {}, body: null, tls: this.options.tls, signal, silenceMs: probeMs} as const
     for (const master of this.#inOrder()) {

@@ -114,11 +114,12 @@ function processRoutes(master: Master): RouteSpec[] {
       path: '/',
       auth: 'none',
       errorStatus: 500,
-      handler: () => ({
+      handler: ({query}) => ({
         name: config.global.name,
         version,
         certificate: options.certificate?.(),
-        cut_off: master.isCutOff || undefined,
+        // Routers and commands probe to choose a master. Other callers take this for a fault of etcd.
+        cut_off: master.isCutOff || (query.probe !== undefined && master.contact.isIsolated) || undefined,
       }),
     },
     report('/register', serverStatus, {body: 'raw'}, async ({query, remoteAddress}, context) => {

@@ -308,10 +308,11 @@ export class RunningTask {
     }
   }
 
-  /** Runs the rest of the task in the background, after the response to the client. */
-  run(work: (call: Call) => Promise<void>): void {
+  /** Runs the rest of the task in the background, after the response to the client. It fails if `givenUp` is aborted. */
+  run(work: (call: Call) => Promise<void>, givenUp?: AbortSignal): void {
     this.background.run('backup or restore', taskTimeoutMs, async (call) => {
-      await this.orFailed(() => this.#unlessCancelled(work, call), call.signal)
+      const signal = givenUp === undefined ? call.signal : AbortSignal.any([call.signal, givenUp])
+      await this.orFailed(() => this.#unlessCancelled(work, {...call, signal}), call.signal)
       await this.#end((task) => {
         const earlier = task.completed.filter((version) => version !== task.version_id)
         return {...task, status: 'completed', completed: [...earlier, task.version_id].slice(-completedMax)}

@@ -33,6 +33,8 @@ export interface BackupRequest {
   readonly isFull: boolean
   /** The rate limit of each partition server's upload. */
   readonly bytesPerSecond?: number
+  /** Makes the backup fail, with its reason. */
+  readonly signal?: AbortSignal
 }
 
 /** Vearch's answer to a request that begins a backup or a restore. */
@@ -91,7 +93,7 @@ export class Backups {
       })
       // If the claim was lost, a deletion may have removed blocks after this backup had found them present.
       await task.assertClaimed(own)
-    })
+    }, request.signal)
     return {backup_id: subject.backup_id, version_id: subject.version_id}
   }
 

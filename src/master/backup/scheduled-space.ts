@@ -15,6 +15,7 @@ import type {Env} from '../../env/env.js'
 import type {Pool} from '../../env/tasks/pool.js'
 import {CodedError, dataCorrupt, paramError, toCodedError, tolerating} from '../../errors/coded-error.js'
 import {type Call, type Dependencies, ownCall, wallSeconds} from '../dependencies.js'
+import type {ServerContact} from '../tasks/server-contact.js'
 import {type Backups, versionAt} from './backups.js'
 import {ShippedLog} from './shipped-log.js'
 
@@ -22,6 +23,8 @@ export interface SchedulerParts {
   readonly dependencies: Dependencies
   readonly env: Pick<Env, 'disk' | 'clock' | 'random'>
   readonly backups: Backups
+  /** An isolated master gives its backups up, because they would block those of its successor. */
+  readonly contact: ServerContact
   readonly cluster: string
   /** The setting `backup_endpoints`. */
   readonly allowed: readonly string[]
@@ -139,12 +142,12 @@ export class ScheduledSpace {
 
   async #backUp(call: Call): Promise<void> {
     this.#assertAllowed()
-    const {backups, env} = this.parts
+    const {backups, contact, env} = this.parts
     const {storage, bytes_per_second: bytesPerSecond} = this.schedule
     const [began, log_run, version] = [this.#now, this.#run, `${versionAt(env.clock.wallMs())}${scheduledSuffix}`]
     const name = {...this.#source, version}
     // A full backup also replaces blocks that the storage believes to be intact.
-    const request = {storage, version, isFull: this.state.damage !== undefined}
+    const request = {storage, version, isFull: this.state.damage !== undefined, signal: contact.signal}
     await backups.begin(name.db, name.space, bytesPerSecond ? {...request, bytesPerSecond} : request, call)
     for (;;) {
       await env.clock.sleep(pollMs, call.signal)

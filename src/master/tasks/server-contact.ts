@@ -1,4 +1,5 @@
-/** Finds out whether this master is isolated from the partition servers, so that it leaves the leader-elected tasks to another. */
+/** Finds out whether this master is isolated from the partition servers, so that it leaves its work to another. */
+import {CodedError} from '../../errors/coded-error.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
 import {RepeatedRounds} from './repeated-rounds.js'
@@ -10,6 +11,7 @@ export class ServerContact {
   readonly rounds: RepeatedRounds<void>
   /** The rounds in a row in which servers were registered and none answered. */
   #misses = 0
+  #reaching = new AbortController()
 
   constructor(private readonly dependencies: Dependencies) {
     this.rounds = new RepeatedRounds({
@@ -17,6 +19,15 @@ export class ServerContact {
       round: (call) => this.round(call),
       pause: () => ({ms: periodMs, canEndEarly: false}),
     })
+  }
+
+  get isIsolated(): boolean {
+    return this.#misses >= missesMax
+  }
+
+  /** Aborted when this master next stands back. */
+  get signal(): AbortSignal {
+    return this.#reaching.signal
   }
 
   /**
@@ -31,5 +42,8 @@ export class ServerContact {
     const nodes = [...this.dependencies.view.servers.keys()]
     const pings = await onEach(nodes, (node) => callServer(this.dependencies, node, 'ping', {}, call, reportTimeoutMs))
     this.#misses = nodes.length === 0 || pings.some(({ok}) => ok) ? 0 : this.#misses + 1
+    if (!this.standsBack) return
+    this.#reaching.abort(new CodedError('SERVICE_UNAVAILABLE', 'the master reaches no partition server'))
+    this.#reaching = new AbortController()
   }
 }
