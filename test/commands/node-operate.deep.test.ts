@@ -319,19 +319,21 @@ describe('node start --detach', () => {
     const names = ['--rpc-port', '--raft-heartbeat-port', '--raft-replicate-port']
     const ports = (await freePorts(3)).flatMap((port, at) => [names[at] ?? '', String(port)])
     const words = ['node', 'start', 'ps', '--detach', '--pid-file', pidFile, '--log-file', logFile, '--conf', conf]
-    const environment = {VEARCH_HOST_ZONE: 'east', AWS_SECRET_ACCESS_KEY: 'a=b\nc'}
+    const environment = {VEARCH_HOST_ZONE: 'east', KEPT: 'a=b\nc', AWS_ACCESS_KEY_ID: 'old', AWS_SESSION_TOKEN: 'old'}
     expect((await runCli([...words, ...ports], {environment})).code).toBe(0)
     const [pid, valid] = await Promise.all([readFile(pidFile, 'utf8'), readFile(conf, 'utf8')])
     await writeFile(conf, `${valid}\nbroken = "`)
     expect((await json('node', 'restart', '3', '-y')).body.error?.code).toBe('CONFIG_ERROR')
     expect(await readFile(pidFile, 'utf8')).toBe(pid)
     await Promise.all([writeFile(conf, valid), writeFile(logFile, '')])
-    expect((await runCli(['node', 'restart', '3', '-y', '--conf', cluster.conf], {input: ''})).code).toBe(0)
+    const shell = {input: '', environment: {AWS_ACCESS_KEY_ID: 'new'}}
+    expect((await runCli(['node', 'restart', '3', '-y', '--conf', cluster.conf], shell)).code).toBe(0)
     expect((await json('meta', 'get', 'server/3')).body.data?.[0]?.value).toMatchObject({host_zone: 'east'})
     if (process.platform === 'linux') {
       expect(await readFile(logFile, 'utf8')).not.toBe('')
       const variables = await readFile(`/proc/${Number(await readFile(pidFile, 'utf8'))}/environ`, 'utf8')
-      expect(variables.split('\0')).toContain('AWS_SECRET_ACCESS_KEY=a=b\nc')
+      expect(variables.split('\0')).toEqual(expect.arrayContaining(['KEPT=a=b\nc', 'AWS_ACCESS_KEY_ID=new']))
+      expect(variables).not.toContain('AWS_SESSION_TOKEN')
     }
     expect((await run('node', 'stop', '3', '-y')).code).toBe(0)
     await until('the server has ended', async () => (await readFile(pidFile).catch(() => null)) === null, 30_000)

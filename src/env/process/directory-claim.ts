@@ -129,10 +129,15 @@ export async function outputFileOf(pid: number): Promise<string | null> {
   return found?.isFile() ? path : null
 }
 
-/** Returns the variables with which a process was started, on Linux; none if this user may not inspect it. */
+/**
+ * Returns the variables with which a process was started, on Linux; none if this user may not inspect it. They are to be
+ * combined with those of this process, so a session token that belongs to other keys for S3 is left out.
+ */
 export async function environmentOf(pid: number): Promise<NodeJS.ProcessEnv> {
   const text = await readFile(`/proc/${pid}/environ`, 'utf8').catch(() => '')
-  return Object.fromEntries([...text.matchAll(/([^=\0]+)=([^\0]*)/g)].map(([, name, value]) => [name, value]))
+  const former = Object.fromEntries([...text.matchAll(/([^=\0]+)=([^\0]*)/g)].map(([, name, value]) => [name, value]))
+  const {AWS_ACCESS_KEY_ID: key = former.AWS_ACCESS_KEY_ID} = process.env
+  return key === former.AWS_ACCESS_KEY_ID ? former : {...former, AWS_SESSION_TOKEN: undefined}
 }
 
 /**
