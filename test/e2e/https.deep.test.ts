@@ -81,7 +81,7 @@ async function expectRefusalsToBeExplained(conf: string, authority: Authority): 
   expect((await create(...flagsOf(old)))?.message).toContain('the client certificate expired at')
   const ofServer = await authority.sign('server', '127.0.0.1', 'serverAuth')
   expect((await create(...flagsOf(ofServer)))?.message).toContain('lacks clientAuth')
-  expect(await create('--cacert', authority.ca_file)).toMatchObject({
+  expect(await create('--cert', own.cert_file)).toMatchObject({
     outcome: 'rejected',
     message: expect.stringMatching(/:\d+: tlsv13 alert certificate required$/),
   })
@@ -90,6 +90,7 @@ async function expectRefusalsToBeExplained(conf: string, authority: Authority): 
     message: expect.stringMatching(/:\d+: key values mismatch$/),
   })
   expect(await create(...flagsOf(own))).toBeUndefined()
+  expect(await create('--cacert', authority.ca_file)).toMatchObject({code: 'DB_EXIST'})
 }
 
 /** Asks a healthy cluster with copies of its configuration file in which `[tls]` is wrong. */

@@ -172,15 +172,18 @@ export class Connections {
     return {ca, certificate, key, isInsecure: tls.isInsecure, checksHost: true}
   }
 
-  /** For requests to masters and routers. Flags that give only a certificate keep the CA of `[tls]`. */
+  /** For requests to masters and routers. `[tls]` supplies the CA or the certificate if the flags give none. */
   async httpTls(): Promise<HttpTls | null> {
-    const given = await this.#givenTls()
-    const secured = given?.ca || given?.isInsecure ? null : await this.#securedHttp()
+    const [given, secured] = await Promise.all([this.#givenTls(), this.#securedHttp()])
     if (secured === null) return given
-    // With a certificate in the flags, that of the configuration need not be readable.
-    const {ca, cert, key} = await this.#callerTls(given ? {...secured, mutual: false, http_mutual: false} : secured)
-    const own = given ?? {certificate: (cert ?? null) as Buffer | null, key: (key ?? null) as Buffer | null}
-    return {...own, ca: ca as Buffer, isInsecure: false, checksHost: secured.verify_host}
+    const {readTlsFile} = await import('../../node/node-tls.js')
+    const read = async (key: `${'ca' | 'cert' | 'key'}_file`) =>
+      Buffer.from(await readTlsFile(this.env.disk, key, secured[key]))
+    const {ca = null, certificate = null, key = null, isInsecure = false} = given ?? {}
+    const lacksOwn = certificate === null && (secured.http_mutual || (secured.mutual && given === null))
+    const own = lacksOwn ? {certificate: await read('cert_file'), key: await read('key_file')} : {certificate, key}
+    if (ca !== null || isInsecure) return {ca, ...own, isInsecure, checksHost: true}
+    return {ca: await read('ca_file'), ...own, isInsecure, checksHost: secured.verify_host}
   }
 
   /** The account and the certificates with which masters and routers are asked. */

@@ -5,7 +5,7 @@
 
 import {isObject} from '../../../entity/json.js'
 import {withTimeout} from '../../../env/tasks/with-timeout.js'
-import {toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, networkReason, toCodedError} from '../../../errors/coded-error.js'
 import type {HttpReply} from '../http-call.js'
 import type {Listing} from '../listing.js'
 import {objectOrNull} from '../loose-json.js'
@@ -104,7 +104,8 @@ async function tested(
     return {part, address, state: 'ok', ms: ms(), detail}
   } catch (thrown) {
     signal.throwIfAborted()
-    const {errorName, detail} = toCodedError(thrown)
+    const {errorName} = toCodedError(thrown)
+    const detail = thrown instanceof CodedError ? thrown.detail : networkReason(thrown)
     const isRefused = errorName === 'AUTHENTICATION_FAILED' || errorName === 'META_REFUSED'
     return {part, address, state: isRefused ? 'refused' : 'unreachable', ms: ms(), detail}
   }
