@@ -258,14 +258,15 @@ A partition server keeps the node id of its data directory; a new server gets th
       const hasDeadline = typeof end === 'string' && !signals.isRestart
       const stopped = node.stop().then(() => 'stopped' as const)
       const outcome = await (hasDeadline ? Promise.race([stopped, this.#stopDeadline()]) : stopped)
-      signals.release()
       this.#releasePidFile()
+      if (outcome === 'stopped' && typeof end === 'string') this.#tell('stopped')
+      // Only now may a signal end the process.
+      signals.release()
       if (typeof end !== 'string') throw end
       if (outcome === 'late') {
         this.#tell('stopped immediately, because the orderly stop took too long; acknowledged writes are on disk')
         process.exit(0)
       }
-      this.#tell('stopped')
       if (signals.isRestart) this.#startAgain()
     }
     return {...readyResult(node.ready), afterwards}

@@ -5,7 +5,7 @@ const names = ['SIGINT', 'SIGTERM', 'SIGQUIT', 'SIGHUP'] as const
 
 /**
  * The signals that stop a node. The first one stops it cleanly. The second one, or the first while the node is still starting,
- * ends the process at once. That is safe, because everything acknowledged is on disk.
+ * ends the process at once. That is safe, because everything acknowledged is on disk. SIGHUP never counts as the second.
  */
 export class StopSignals {
   #exitsAtOnce = true
