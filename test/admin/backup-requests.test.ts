@@ -3,11 +3,15 @@ import {expect, test} from 'vitest'
 import type {GuardedWriter} from '../../src/admin/session/changes/guarded-writer.js'
 import type {Session} from '../../src/admin/session/session.js'
 import {carryOutTask, type RequestedTask} from '../../src/admin/topics/backup/backup-requests.js'
+import {CodedError, paramError} from '../../src/errors/coded-error.js'
 import type {BackupProgress} from '../../src/master/backup/backup-tasks.js'
 
-/** The masters accept every request, and give these answers about the progress, one after the other. */
-function follow(action: 'backup create' | 'backup restore', answers: BackupProgress[]) {
-  const call = async (method: string) => ({data: method === 'GET' ? answers.shift() : {version_id: 'v'}})
+/** The masters accept a request after the `refusals`, and give these answers about the progress, one after the other. */
+function follow(action: 'backup create' | 'backup restore', answers: BackupProgress[], refusals: Error[] = []) {
+  const call = async (method: string) => {
+    if (refusals.length > 0) throw refusals.shift()
+    return {data: method === 'GET' ? answers.shift() : {version_id: 'v'}}
+  }
   const session = {
     env: {clock: {sleep: async () => {}, after: () => ({cancel() {}})}},
     signal: new AbortController().signal,
@@ -49,4 +53,13 @@ test('a restore whose server stays down shows each wait once, and says what to d
   const {row, waits} = follow('backup restore', [...waiting, failed])
   expect(String(await row.catch((error) => error.hint))).toContain('vearchctl node list')
   expect(waits).toEqual(['a', 'b'])
+})
+
+test('a wait that times out during a repeated request says what it waited for', async () => {
+  const busy = paramError('a backup of db:[db] space:[s] is running')
+  await expect(follow('backup create', [], [busy, new CodedError('TIMEOUT')]).row).rejects.toMatchObject({
+    errorName: 'TIMEOUT',
+    detail: 'stopped waiting: a backup of db db space s is running',
+    outcome: 'unknown',
+  })
 })

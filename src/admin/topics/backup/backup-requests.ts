@@ -7,7 +7,7 @@ import {busyWithBackup} from '../../../entity/backup.js'
 import {isObject, withoutUndefined} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {withTimeout} from '../../../env/tasks/with-timeout.js'
-import {CodedError, toCodedError, tolerating} from '../../../errors/coded-error.js'
+import {CodedError, isError, toCodedError, tolerating} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import type {Session} from '../../session/session.js'
 import {type MasterRequest, requestLine, spacePath} from '../entities/master-request.js'
@@ -201,6 +201,14 @@ async function whenFree<T>(
     } catch (thrown) {
       refusal = thrown
     }
+    if (!signal.aborted && !isError(refusal, 'TIMEOUT')) continue
+    // The wait has ended during a repeated request, which the master may have accepted.
+    const options = {outcome: 'unknown', hint: 'vearchctl tasks list'} as const
+    throw new CodedError(
+      toCodedError(signal.reason ?? refusal).errorName,
+      sentence`stopped waiting: ${reason}`,
+      options,
+    )
   }
 }
 
