@@ -220,7 +220,9 @@ export function lostSpaces(snapshot: ClusterSnapshot): LostSpace[] {
   const damaged = [...metadata.broken.keys()].filter((key) => metadata.keys.parse(key).kind === 'space')
   const lost = new Map<string, PartitionId[]>(damaged.map((key) => [key, []]))
   for (const {id, missing} of strandedPartitions(snapshot)) if (missing !== null) addTo(lost, missing, id)
-  for (const observed of partitions.values()) lost.get(damagedSpaceOf(observed, metadata) ?? '')?.push(observed.id)
+  if (damaged.length > 0) {
+    for (const observed of partitions.values()) lost.get(damagedSpaceOf(observed, metadata) ?? '')?.push(observed.id)
+  }
   return [...lost].map(([key, ids]) => {
     const name = spaceNames?.get(key) ?? key
     return {key, name, isDamaged: metadata.broken.has(key), partitions: ids}
