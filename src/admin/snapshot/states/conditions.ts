@@ -39,7 +39,8 @@ export function lacksRouters(snapshot: ClusterSnapshot): boolean {
   const dead = routerFaults(snapshot).filter(({noAnswer}) => noAnswer.reason !== 'late')
   const isAnswered = hasNodeReports(snapshot) || snapshot.masters.some(({answered}) => answered)
   if (!isAnswered || dead.length < snapshot.routers.size || areRecordsOld(snapshot)) return false
-  return [...snapshot.partitions.values()].some(isServing)
+  for (const observed of snapshot.partitions.values()) if (isServing(observed)) return true
+  return false
 }
 
 /** Whether no router has answered, and one of them may only be busy. Nobody knows then whether clients are served. */

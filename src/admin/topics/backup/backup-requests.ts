@@ -203,12 +203,8 @@ async function whenFree<T>(
     }
     if (!signal.aborted && !isError(refusal, 'TIMEOUT')) continue
     // The wait has ended during a repeated request, which the master may have accepted.
-    const options = {outcome: 'unknown', hint: 'vearchctl tasks list'} as const
-    throw new CodedError(
-      toCodedError(signal.reason ?? refusal).errorName,
-      sentence`stopped waiting: ${reason}`,
-      options,
-    )
+    const end = toCodedError(signal.reason ?? refusal).errorName
+    throw new CodedError(end, sentence`stopped waiting: ${reason}`, {outcome: 'unknown', hint: 'vearchctl tasks list'})
   }
 }
 
