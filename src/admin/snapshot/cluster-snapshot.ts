@@ -78,7 +78,8 @@ export function isAlive({metadata}: Pick<SnapshotFacts, 'metadata'>, node: NodeI
 
 /** Whether any server answered. Without a report, nothing is known of the running replicas. */
 export function hasNodeReports({nodes}: Pick<SnapshotFacts, 'nodes'>): boolean {
-  return [...nodes.values()].some(({answered}) => answered)
+  for (const answer of nodes.values()) if (answer.answered) return true
+  return false
 }
 
 /** The name of a db, also if only the index of names still has it. */
