@@ -25,14 +25,14 @@ export class ServerContact {
     return this.#misses >= missesMax
   }
 
-  /** Aborted when this master next stands back. */
+  /** Aborted when this master next releases its leader-elected tasks. */
   get signal(): AbortSignal {
     return this.#reaching.signal
   }
 
   /**
-   * True after `missesMax` misses, and false again after as many more. If no other master has taken a task by then, this one
-   * resumes it, so that its errors are reported and its timeouts apply.
+   * Whether this master must hold no leader-elected task: true after `missesMax` misses, and false again after as many more. If
+   * no other master has taken a task by then, this one resumes it, so that its errors are reported and its timeouts apply.
    */
   get standsBack(): boolean {
     return this.#misses % (2 * missesMax) >= missesMax
