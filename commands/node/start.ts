@@ -189,7 +189,7 @@ A partition server keeps the node id of its data directory; a new server gets th
   async #takePidFile(): Promise<() => Promise<void>> {
     const file = this.flags['pid-file']
     if (file === undefined) return async () => {}
-    const {signalProcess} = await import('../../src/env/process/directory-claim.js')
+    const {signalProcess} = await import('../../src/env/process/process-info.js')
     const former = Number(await this.#pidIn(file))
     this.#releasePidFile = () => {
       process.off('exit', this.#releasePidFile)

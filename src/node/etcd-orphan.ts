@@ -10,7 +10,7 @@ import {promisify} from 'node:util'
 import {type Disk, writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {childEnvironment} from '../env/process/child-environment.js'
-import {signalProcess} from '../env/process/directory-claim.js'
+import {signalProcess} from '../env/process/process-info.js'
 import {CodedError} from '../errors/coded-error.js'
 import type {EtcdSpec} from './etcd-spec.js'
 

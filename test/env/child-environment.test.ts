@@ -16,7 +16,7 @@ test('every file that starts processes uses it, except the one that reports to s
   const texts = await Promise.all(paths.map((path) => readFile(join(source, path), 'utf8')))
   const inherits = (text = '') => text.includes("'node:child_process'") && !text.includes('childEnvironment()')
   expect(paths.filter((_, at) => inherits(texts[at]))).toEqual([
-    'env/process/directory-claim.ts',
+    'env/process/process-info.ts',
     'env/process/systemd.ts',
   ])
 })

@@ -4,7 +4,6 @@ import {cp, link, mkdir, mkdtemp, open, readdir, rename, rm, symlink, truncate, 
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, it} from 'vitest'
-import {startFromPs} from '../../src/env/process/directory-claim.js'
 import {
   type DirectoryLock,
   directoriesOf,
@@ -12,6 +11,7 @@ import {
   holderOf,
   lockDirectory,
 } from '../../src/env/process/directory-lock.js'
+import {startFromPs} from '../../src/env/process/process-info.js'
 import {type Compiled, compile} from '../harness/compiled.js'
 
 const holderScript = join(import.meta.dirname, 'lock-holder.mjs')

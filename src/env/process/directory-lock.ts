@@ -14,7 +14,8 @@ import {sentence} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {systemClock} from '../clock.js'
 import {systemRandom} from '../random.js'
-import {claimOrigin, claimsIn, directoriesAroundFiles, isProcessAlive, makeClaim} from './directory-claim.js'
+import {claimOrigin, claimsIn, isProcessAlive, makeClaim} from './directory-claim.js'
+import {directoriesAroundFiles} from './process-info.js'
 
 export interface DirectoryLock {
   /** Idempotent. */

@@ -53,7 +53,7 @@ export function requireSettled(space: Space): void {
   const change = partitionChangeUnderWay(space)
   if (change === null) return
   const cause = change.state === 'undoing' ? 'back after a cancelled or failed change' : 'by another request'
-  const detail = `the partitions of space:[${space.name}] are being changed ${cause}; try again when it has left vearchctl tasks list`
+  const detail = `the partitions of space:[${space.name}] are being changed ${cause}; try again after that has ended (vearchctl tasks list shows it)`
   throw new CodedError('GUARD_FAILED', detail, {retryable: true})
 }
 

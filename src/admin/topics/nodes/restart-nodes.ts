@@ -11,8 +11,8 @@ import {sentence} from '../../../entity/sentence.js'
 import type {Server, StartedServer} from '../../../entity/server.js'
 import {shellCommand, shellWord, wordsOfCommand} from '../../../entity/shell-word.js'
 import {assertOwnData} from '../../../env/process/data-owner.js'
-import {environmentOf, outputFileOf} from '../../../env/process/directory-claim.js'
 import {findHolder} from '../../../env/process/directory-lock.js'
+import {environmentOf, outputFileOf} from '../../../env/process/process-info.js'
 import {CodedError, configError, isError, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
 import {readIdentity} from '../../../ps/server/node-identity.js'
 import {mayKill, restartCommand} from '../../diagnosis/remedies/server-commands.js'
@@ -170,6 +170,9 @@ async function restartOf(session: Session, place: StartPlace, snapshot: ClusterS
   const output = await outputFileOf(running.pid)
   // The server may have variables that this command lacks, such as its keys for S3.
   const defaults = {...(server && labelVariables(server)), ...(await environmentOf(running.pid))}
+  // A session token is valid only with its own keys, which those of this command replace.
+  const {AWS_ACCESS_KEY_ID: key} = process.env
+  if (key !== undefined && key !== defaults.AWS_ACCESS_KEY_ID) delete defaults.AWS_SESSION_TOKEN
   return {conf, start: {words, output, waitMs: session.options.timeoutMs, defaults}, node, process: running}
 }
 
