@@ -115,6 +115,8 @@ export const statesChinese = {
     '{endpoints} 没有进程监听：etcd[（由 master {master} 运行）]没有运行[，或者 {origin} 有误]；请启动它[：{next}]',
   'no connection to etcd at {endpoints}[, which master {master} runs]: its machine is down, or the network to it is cut[, or {origin} is wrong][; to check: {next}]':
     '无法连接 {endpoints} 的 etcd[（由 master {master} 运行）]：其机器已停机，或网络中断[，或者 {origin} 有误][；检查方法：{next}]',
+  'etcd does not take part in a TLS handshake: if it is not encrypted, leave out --cacert and tls.metadata':
+    'etcd 不参与 TLS 握手：如果它未加密，请去掉 --cacert 和 tls.metadata',
   'no cluster was named, and none runs at {endpoints}, where it would be without a name; name it with --conf FILE or the variable VEARCH_CONF, with --etcd HOST:PORT --cluster NAME, or save it as a context: vearchctl context create NAME --conf FILE':
     '没有指定集群，而未指定时所用的地址 {endpoints} 上也没有运行集群；请用 --conf FILE 或变量 VEARCH_CONF 指定，或用 --etcd HOST:PORT --cluster NAME，或保存为上下文：vearchctl context create NAME --conf FILE',
   'the etcd member[ of master {master}] does not respond: {errors}': '[master {master} 的 ]etcd 成员无响应：{errors}',

@@ -26,7 +26,10 @@ export function etcdTlsOptions(endpoint: string, tls: Partial<EtcdTls> = {}) {
   }
 }
 
+/** Unlike a reset, these failures occur only in a handshake. */
+export const noTlsGreeting = /wrong version number|packet length too long|before secure TLS connection/
+
 /** Whether a failure shows that the other side did not understand the beginning of a TLS handshake. */
 export function speaksNoTls(failure: unknown): boolean {
-  return /wrong version number|packet length too long|before secure TLS connection|ECONNRESET/.test(String(failure))
+  return noTlsGreeting.test(String(failure)) || String(failure).includes('ECONNRESET')
 }

@@ -6,9 +6,11 @@ import {readFile} from 'node:fs/promises'
 import type {AddressInfo} from 'node:net'
 import {createServer} from 'node:net'
 import {join} from 'node:path'
+import {rootCertificates} from 'node:tls'
 import {afterAll, beforeAll, describe as describeAlways, expect, test as testAlways} from 'vitest'
 import {EtcdReader} from '../../src/meta/etcd-reader/etcd-reader.js'
 import type {EtcdStoreOptions} from '../../src/meta/etcd-store-calls.js'
+import {noTlsGreeting} from '../../src/meta/etcd-tls.js'
 import {type KeyValue, leaseId, type MetaStore, type Snapshot} from '../../src/meta/store.js'
 import {startEmbedded} from '../harness/embedded-store.js'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
@@ -207,6 +209,16 @@ test('can be closed during the first of several refusals', async () => {
       }
     }
     await Promise.all(Array.from({length: 6}, refuseAndClose))
+  } finally {
+    await etcd.stop()
+  }
+})
+
+test('does not wait for its timeout if TLS is required and etcd has none', async () => {
+  const etcd = await startEtcd()
+  const reader = readerOf([etcd.endpoint], {tls: {rootCertificate: Buffer.from(rootCertificates[0] ?? '')}})
+  try {
+    await expect(reader.read('/c/a', {timeoutMs: 3_600_000})).rejects.toThrow(noTlsGreeting)
   } finally {
     await etcd.stop()
   }

@@ -2,7 +2,7 @@
 
 import type {LoadedConfig} from '../../config/loaded.js'
 import {addressIn, type PortState} from '../../env/net/port-state.js'
-import {speaksNoTls} from '../../meta/etcd-tls.js'
+import {noTlsGreeting, speaksNoTls} from '../../meta/etcd-tls.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import {type Message, texts} from '../messages/message.js'
 import {isVearch} from '../session/product/product.js'
@@ -21,6 +21,8 @@ const say = texts({
     'no connection to etcd at {endpoints}[, which master {master} runs]: its machine is down, or the network to it is cut[, or {origin} is wrong][; to check: {next}]',
   'store.fault.tls':
     'the TLS handshake with etcd fails: check that cert_file, key_file and ca_file fit together, here and on its machine',
+  'store.fault.plain':
+    'etcd does not take part in a TLS handshake: if it is not encrypted, leave out --cacert and tls.metadata',
   'store.fault.unnamed':
     'no cluster was named, and none runs at {endpoints}, where it would be without a name; name it with --conf FILE or the variable VEARCH_CONF, with --etcd HOST:PORT --cluster NAME, or save it as a context: vearchctl context create NAME --conf FILE',
 })
@@ -39,8 +41,9 @@ export interface StoreFault {
 
 /** Null unless the error of a call is one of TLS. A restart does not cure that, and the next start may fail. */
 export function handshakeFault(detail: string): StoreFault | null {
-  if (!/SSL routines|certificate/.test(detail) || speaksNoTls(detail)) return null
-  const message = say('store.fault.tls')
+  const isPlain = noTlsGreeting.test(detail)
+  if (!isPlain && (!/SSL routines|certificate/.test(detail) || speaksNoTls(detail))) return null
+  const message = say(isPlain ? 'store.fault.plain' : 'store.fault.tls')
   return {message, advice: message, next: 'vearchctl master etcd status'}
 }
 

@@ -15,7 +15,7 @@ import {CodedError} from '../../errors/coded-error.js'
 import {type KeyRange, keysWithPrefix, singleKey, successor} from '../embedded/key-range.js'
 import {asksForLogin, etcdRefusal, isDenial, isStaleToken, refusesLogin, withEitherPassword} from '../etcd-refusal.js'
 import type {EtcdStoreOptions} from '../etcd-store-calls.js'
-import {etcdTlsOptions, speaksNoTls} from '../etcd-tls.js'
+import {etcdTlsOptions, noTlsGreeting, speaksNoTls} from '../etcd-tls.js'
 import {encodeMessage, keyValueIn, ProtobufMessage} from '../protobuf.js'
 import type {ReadStore} from '../reading.js'
 import type {CallOptions, KeyValue, LeaseId, MetaStatus, MetaStore, RangeOptions, Snapshot} from '../store.js'
@@ -197,8 +197,8 @@ export class EtcdReader implements ReadStore, Pick<MetaStore, 'status' | 'leaseT
         // Calls that fail together move on by one member.
         if (this.#endpoint() === endpoint) this.#current += 1
         const hasTriedAll = this.#current % this.options.endpoints.length === 0
-        if (clock.nowMs() + pauseMs >= endsAtMs || (hasTriedAll && isRefused(thrown)))
-          throw unreachable(endpoint, thrown)
+        const isFinal = hasTriedAll && (isRefused(thrown) || noTlsGreeting.test(String(thrown)))
+        if (isFinal || clock.nowMs() + pauseMs >= endsAtMs) throw unreachable(endpoint, thrown)
         if (hasTriedAll) await clock.sleep(pauseMs, signal)
       }
     }

@@ -1395,7 +1395,9 @@ test('a server whose certificate has expired is not called down or frozen', () =
 test.each([
   ['unable to verify the first certificate', 'store.fault.tls'],
   ['error:0A000438:SSL routines:ssl3_read_bytes:tlsv1 alert internal error', 'store.fault.tls'],
-  ['error:0A00010B:SSL routines:ssl3_get_record:wrong version number', 'store.fault.open'],
+  ['error:0A00010B:SSL routines:ssl3_get_record:wrong version number', 'store.fault.plain'],
+  ['Client network socket disconnected before secure TLS connection was established', 'store.fault.plain'],
+  ['read ECONNRESET', 'store.fault.open'],
 ])('an etcd that fails with "%s" is explained by %s', (detail, id) => {
   const snapshot = fixture((cluster) => {
     const noAnswer = {reason: 'unreachable', detail, ports: {'10.0.0.9:2370': 'open'}} as const
