@@ -19,6 +19,8 @@ export const configurationChinese = {
     '无法从此文件读取证书，因此未检查其有效期',
   'check the path on the machine of the node': '请在节点所在的机器上检查该路径',
   'the certificate {} expired at {}': '证书 {0} 已于 {1} 过期',
+  'the other nodes would refuse the certificate {}, because it is not for clients':
+    '证书 {0} 不能用于客户端，其他节点会拒绝它',
   'replace the file': '请更换该文件',
   'use an absolute path': '请使用绝对路径',
   '{} is in a temporary directory, which the system may empty': '{0} 位于临时目录，系统可能会清空它',

@@ -8,13 +8,13 @@
  * - The password of `root` is the signkey. While the signkey changes, clients try both, and each master that starts
  *   makes its own first one the password.
  */
-import {X509Certificate} from 'node:crypto'
 import {dirname, join} from 'node:path'
 import type {Config} from '../config/config.js'
 import {sentence} from '../entity/sentence.js'
 import {writeFileAtomic} from '../env/disk.js'
 import type {Env} from '../env/env.js'
 import {silentLog} from '../env/log.js'
+import {allowsClientAuth} from '../env/net/certificate.js'
 import {CodedError, configError, toCodedError} from '../errors/coded-error.js'
 import {EtcdStore} from '../meta/etcd-store.js'
 import {EtcdMaintenance} from '../meta/etcd-store-maintenance.js'
@@ -29,8 +29,6 @@ import type {NodeParts} from './roles.js'
 const membershipPollMs = 2_000
 const loginTimeoutMs = 30_000
 const clusterIdMs = 1_000
-/** The extended key usage of TLS clients. */
-const clientAuth = '1.3.6.1.5.5.7.3.2'
 
 /** The settings of a master's member as its data directory has them. Errors: CONFIG_ERROR. */
 export async function memberSpec({disk}: Pick<Env, 'disk'>, config: Config, name: string): Promise<EtcdSpec> {
@@ -101,8 +99,7 @@ export class ManagedEtcd {
     }
     // Members show each other their certificates, as clients too.
     if (!isEncrypted || !tls?.verify_host || initialCluster.length === 1) return
-    const {keyUsage} = new X509Certificate((await this.node.env.disk.readFile(tls.cert_file)) ?? '')
-    if (keyUsage === undefined || keyUsage.includes(clientAuth)) return
+    if (allowsClientAuth((await this.node.env.disk.readFile(tls.cert_file)) ?? new Uint8Array())) return
     throw configError(
       sentence`the other masters would refuse the certificate ${tls.cert_file}`,
       sentence`issue it with the extended key usages serverAuth and clientAuth`,

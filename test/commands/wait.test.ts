@@ -159,6 +159,22 @@ rpc_port = ${port} # kept
     ])
   })
 
+  test.each([
+    ['mutual', 'serverAuth', 1],
+    ['http = true\nhttp_mutual', 'serverAuth', 1],
+    ['mutual', 'serverAuth,clientAuth', 0],
+    ['mutual', undefined, 0],
+    ['http', 'serverAuth', 0],
+  ])('with %j and a certificate for %s, warn %i times that it is not for clients', async (key, usage, count) => {
+    const authority = await Authority.make(365, home)
+    const files = {...(await authority.sign('node', '127.0.0.1', usage)), ca_file: authority.ca_file}
+    const keys = Object.entries(files).map(([name, path]) => `${name} = "${path}"\n`)
+    const conf = await write('usage.toml', `${text(8081)}[tls]\n${keys.join('')}${key} = true\n`)
+    const {body} = await runJson(['config', 'lint', conf])
+    expect(body.data?.filter(({severity}) => severity === 'error')).toEqual([])
+    expect(body.data?.filter(({text}) => /not for clients/.test(String(text)))).toHaveLength(count)
+  })
+
   test('compare the effective values of two files', async () => {
     const [one, other] = [await write('one.toml', text(8081)), await write('other.toml', text(8082))]
     const {code, body} = await runJson(['config', 'diff', one, other])

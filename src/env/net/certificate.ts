@@ -1,4 +1,4 @@
-/** When certificates expire: those of a file, and those that a listener presents. */
+/** The expiry and the usages of certificates: those of a file, and those that a listener presents. */
 import {Buffer} from 'node:buffer'
 import {X509Certificate} from 'node:crypto'
 import {connect, type DetailedPeerCertificate} from 'node:tls'
@@ -10,19 +10,25 @@ export interface Expiry {
   readonly expiresAtMs: number
 }
 
+/** The object identifier of this extended key usage. */
+const clientAuth = '1.3.6.1.5.5.7.3.2'
+
 /** Returns the expiry of the first certificate in a PEM file. */
 export function expiryOf(pem: Uint8Array): Expiry {
   const {subject = '', validTo} = new X509Certificate(Buffer.from(pem))
   return {name: subject.replaceAll('\n', ', '), expiresAtMs: Date.parse(validTo)}
 }
 
+/** A certificate without extended key usages allows all of them. */
+export function allowsClientAuth(pem: Uint8Array): boolean {
+  return new X509Certificate(Buffer.from(pem)).keyUsage?.includes(clientAuth) ?? true
+}
+
 /** Why a server would refuse this certificate of a client; null if the certificate alone shows no reason. */
 export function clientCertificateFault(pem: Uint8Array, nowMs: number): string | null {
-  const {validTo, keyUsage} = new X509Certificate(Buffer.from(pem))
-  if (Date.parse(validTo) <= nowMs) return `the client certificate expired at ${new Date(validTo).toISOString()}`
-  // The object identifier of clientAuth.
-  const isForClients = keyUsage?.includes('1.3.6.1.5.5.7.3.2') ?? true
-  return isForClients ? null : 'the extendedKeyUsage of the client certificate lacks clientAuth'
+  const {expiresAtMs} = expiryOf(pem)
+  if (expiresAtMs <= nowMs) return `the client certificate expired at ${new Date(expiresAtMs).toISOString()}`
+  return allowsClientAuth(pem) ? null : 'the extendedKeyUsage of the client certificate lacks clientAuth'
 }
 
 /**

@@ -4,7 +4,7 @@ import {nearestName} from '../../../config/nearest.js'
 import {allKeys} from '../../../config/schema.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Env} from '../../../env/env.js'
-import {expiryOf} from '../../../env/net/certificate.js'
+import {allowsClientAuth, expiryOf} from '../../../env/net/certificate.js'
 import {notFound} from '../../../errors/coded-error.js'
 import type {Listing} from '../listing.js'
 import {readBytes} from '../text-file.js'
@@ -50,7 +50,7 @@ const isBelow = (key: string, part: string) => `${key}.`.startsWith(`${part}.`)
 export async function checkConfig(env: Env, path: string | null): Promise<Listing<ConfigFinding>> {
   const loaded = await readConfig(env, path)
   const order = ['error', 'warning', 'note']
-  const rows = [...loaded.findings, ...lintConfig(loaded), ...(await expiredCertificates(env, loaded))].sort(
+  const rows = [...loaded.findings, ...lintConfig(loaded), ...(await certificateFindings(env, loaded))].sort(
     (a, b) => order.indexOf(a.severity) - order.indexOf(b.severity) || (a.line ?? 0) - (b.line ?? 0),
   )
   const worst = rows[0]?.severity
@@ -59,18 +59,24 @@ export async function checkConfig(env: Env, path: string | null): Promise<Listin
 }
 
 /** A certificate that cannot be read is only a note, because the configuration may be that of another machine. */
-async function expiredCertificates({disk, clock}: Env, {values}: LoadedConfig): Promise<ConfigFinding[]> {
-  const readExpiry = async (path: string) => expiryOf(await readBytes(disk, path))
+async function certificateFindings({disk, clock}: Env, {values, config}: LoadedConfig): Promise<ConfigFinding[]> {
+  const factsOf = (pem: Uint8Array) => ({...expiryOf(pem), isForClients: allowsClientAuth(pem)})
   const findings: ConfigFinding[] = []
   for (const {key, value, origin} of values.filter(({key}) => key === 'tls.cert_file' || key === 'tls.ca_file')) {
     const place = {key, line: origin.from === 'file' ? origin.line : null}
-    const expiry = await readExpiry(String(value)).catch(() => null)
-    if (expiry === null) {
+    const found = await readBytes(disk, String(value))
+      .then(factsOf)
+      .catch(() => null)
+    if (found === null) {
       const text = sentence`no certificate can be read from this file, so its expiry was not checked`
       findings.push({severity: 'note', ...place, text, hint: sentence`check the path on the machine of the node`})
-    } else if (expiry.expiresAtMs <= clock.wallMs()) {
-      const text = sentence`the certificate ${expiry.name} expired at ${new Date(expiry.expiresAtMs).toISOString()}`
+    } else if (found.expiresAtMs <= clock.wallMs()) {
+      const text = sentence`the certificate ${found.name} expired at ${new Date(found.expiresAtMs).toISOString()}`
       findings.push({severity: 'warning', ...place, text, hint: sentence`replace the file`})
+    } else if (key === 'tls.cert_file' && !found.isForClients && (config?.tls?.mutual || config?.tls?.http_mutual)) {
+      const text = sentence`the other nodes would refuse the certificate ${found.name}, because it is not for clients`
+      const hint = sentence`issue it with the extended key usages serverAuth and clientAuth`
+      findings.push({severity: 'warning', ...place, text, hint})
     }
   }
   return findings
