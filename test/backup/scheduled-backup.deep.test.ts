@@ -543,7 +543,7 @@ test('a schedule says that it waits for a bucket, and is moved away from one tha
   expect((await cli('backup', 'schedule', 'db/renamed', '--to', ...bucket)).body.error).toBeUndefined()
   const scheduled = async () => (await cli('backup', 'schedule', 'db/renamed')).body.data?.[0]
   await until('it waits', async () => (await scheduled())?.waitsFor != null, 90_000, 300)
-  expect(await scheduled()).toMatchObject({error: null, waitsFor: expect.stringContaining('SlowDown')})
+  expect(await scheduled()).toMatchObject({error: null, waitsFor: expect.stringMatching(/SlowDown.* node \d+\)$/)})
   s3.instead = () => undefined
   await until('it is backed up', () => [...s3.objects.keys()].some((key) => key.endsWith('backup.json')), 60_000)
   await new Promise<void>((isHanging) => {

@@ -157,26 +157,31 @@ export class Services {
   }
 
   #maintenance() {
-    const {partitions} = this.parts
+    const {partitions, nodeId} = this.parts
+    const checkpointsOf = (request: Addressed) => replicaFor(partitions, request).checkpoints
+    /** A storage can fail for one server alone, for example because of its mounts or its keys. */
+    const namingNode = (thrown: unknown) => {
+      if (!(thrown instanceof CodedError)) throw thrown
+      throw new CodedError(thrown.errorName, `${thrown.detail} (reported by node ${nodeId})`, thrown)
+    }
     return this.#calls.serve({
       takeCheckpoint: (request, signal) =>
         done(replicaFor(partitions, request).takeCheckpoint(request.index, request.from, signal)),
-      newestCheckpoint: (request) => replicaFor(partitions, request).checkpoints.newest(request.atLeast),
-      completeCheckpoint: (request, signal) => replicaFor(partitions, request).checkpoints.complete(signal),
+      newestCheckpoint: (request) => checkpointsOf(request).newest(request.atLeast),
+      completeCheckpoint: (request, signal) => checkpointsOf(request).complete(signal),
       backUpPartition: (request, signal) =>
-        this.#backups.run(
-          () => replicaFor(partitions, request).checkpoints.backUp(request, this.#backupRateOf(request), signal),
-          signal,
-        ),
+        this.#backups
+          .run(() => checkpointsOf(request).backUp(request, this.#backupRateOf(request), signal), signal)
+          .catch(namingNode),
       shipLog: (request, signal) =>
-        this.#shipments.run(() => replicaFor(partitions, request).checkpoints.shipLog(request, signal), signal),
+        this.#shipments.run(() => checkpointsOf(request).shipLog(request, signal), signal).catch(namingNode),
       restorePartition: async (request, signal) => {
         await this.#backups.run(() => partitions.restore(request, signal), signal)
         return {replaysLog: true as const}
       },
       salvagePartition: ({partitionId, accept, owner}) => partitions.salvage(partitionId, accept, owner),
-      checkpointFiles: (request) => replicaFor(partitions, request).checkpoints.files(request.index, request.suspect),
-      checkpointBytes: (request) => replicaFor(partitions, request).checkpoints.piece(request),
+      checkpointFiles: (request) => checkpointsOf(request).files(request.index, request.suspect),
+      checkpointBytes: (request) => checkpointsOf(request).piece(request),
       rebuildReplica: (request) => done(partitions.rebuild(request)),
       flush: async (request) => done(replicaFor(partitions, request).flush()),
       forceMerge: async (request) => this.#buildIndex(request, {}),
