@@ -66,7 +66,9 @@ function ivfFault(type: string, params: JsonObject): string | null {
     return `${type} training_threshold:[${threshold}] should more than ncentroids:[${ncentroids}]`
   }
   const trained = threshold === 0 ? ncentroids * trainingPerCentroid : threshold
-  if (trained !== 0 && trained < trainingMin) return `${type} training_threshold:[${trained}] should more than [256]`
+  const origin = threshold === 0 ? `; by default it is ${trainingPerCentroid} times ncentroids` : ''
+  if (trained !== 0 && trained < trainingMin)
+    return `${type} training_threshold:[${trained}] should more than [256]${origin}`
   if (nprobe > ncentroids) return `${type} nprobe:[${nprobe}] should less than ncentroids:[${ncentroids}]`
   return nprobe < 0 ? `${type} nprobe:[${nprobe}] should not be less than 0` : null
 }

@@ -214,7 +214,7 @@ describe('spaceFault refuses', () => {
       [
         `${type} with too few centroids for the smallest training threshold`,
         params(type, {ncentroids: 6}),
-        `${type} training_threshold:[234] should more than [256]`,
+        `${type} training_threshold:[234] should more than [256]; by default it is 39 times ncentroids`,
       ],
       [
         `${type} with nprobe above ncentroids`,
