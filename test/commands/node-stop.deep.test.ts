@@ -7,6 +7,7 @@ import {cp, mkdtemp, rename, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest'
+import {startOf} from '../../src/env/process/process-info.js'
 import {NodeProcess} from '../harness/cluster.js'
 import {freeBase} from '../harness/etcd.js'
 import {runCli} from '../harness/run-cli.js'
@@ -30,7 +31,7 @@ afterAll(async () => {
 })
 
 /** Starts two more partition servers with one command. */
-async function startServers(flag: '--ps' | '--processes'): Promise<void> {
+async function startServers(flag: '--ps' | '--processes'): Promise<NodeProcess> {
   const base = await freeBase(20)
   const ports = ['rpc', 'raft-heartbeat', 'raft-replicate'].flatMap((name, at) => [`--${name}-port`, `${base + at}`])
   const place = ['--conf', cluster.conf, '--data-dir', join(directory, flag.slice(2))]
@@ -38,6 +39,7 @@ async function startServers(flag: '--ps' | '--processes'): Promise<void> {
   onTestFinished(async () => void (await servers.end('SIGTERM')))
   servers.start()
   await until('they are ready', () => /^READY/m.test(servers.output), 60_000)
+  return servers
 }
 
 describe('several servers of one command', () => {
@@ -68,6 +70,19 @@ describe('several servers of one command', () => {
       const shown = await run('node', 'log-level', '5', '--columns', 'pid')
       return shown.code === 0 && !shown.stdout.includes(`${pid}`)
     })
+  })
+
+  test('node stop --pid-file stops all processes of --processes, and not the program that started them', async () => {
+    const servers = await startServers('--processes')
+    const pidFile = join(directory, 'processes.pid')
+    const stop = async (pid: number | undefined) => {
+      await writeFile(pidFile, `${pid}\n`)
+      return run('node', 'stop', '--pid-file', pidFile, '-y', '--columns', 'node')
+    }
+    expect((await stop(process.pid)).code).toBe(3)
+    const {code, stdout} = await stop(servers.pid)
+    expect([code, stdout.match(/\d+/g)]).toEqual([0, ['4', '5']])
+    expect(await startOf(servers.pid ?? 0)).toBeNull()
   })
 })
 

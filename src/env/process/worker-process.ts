@@ -7,11 +7,13 @@
 
 import {fork} from 'node:child_process'
 import {once} from 'node:events'
+import {readFile} from 'node:fs/promises'
 import {createServer, type Socket} from 'node:net'
 import type {Readable} from 'node:stream'
 import {listenError} from '../net/network.js'
 import {childEnvironment} from './child-environment.js'
 import {pipeVariable, tellProgress, wordFrom} from './detached.js'
+import {environmentOf} from './process-info.js'
 
 /** The variable that tells a process its number, counted from 0. */
 const variable = 'VEARCHCTL_PROCESS'
@@ -76,6 +78,14 @@ export function startWorker(
 export function workerNumber(environment: NodeJS.ProcessEnv): number | null {
   const number = environment[variable]
   return number === undefined ? null : Number(number)
+}
+
+/** The ids of the workers that a process has started. Empty unless this is Linux and this user may inspect them. */
+export async function workersOf(pid: number): Promise<readonly number[]> {
+  const text = await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8').catch(() => '')
+  const children = text.match(/\d+/g)?.map(Number) ?? []
+  const environments = await Promise.all(children.map(environmentOf))
+  return children.filter((_, at) => environments[at]?.[variable] !== undefined)
 }
 
 /** Accepts connections until `close` is called. Throws PORT_TAKEN. */

@@ -11,7 +11,8 @@ import {basename, join} from 'node:path'
 import type {NodeId} from '../../../entity/ids.js'
 import {sentence} from '../../../entity/sentence.js'
 import {askToStop, directoriesOf, findHolder, holderOf} from '../../../env/process/directory-lock.js'
-import {openFilesOf} from '../../../env/process/process-info.js'
+import {openFilesOf, startOf} from '../../../env/process/process-info.js'
+import {workersOf} from '../../../env/process/worker-process.js'
 import {CodedError, notFound, refused} from '../../../errors/coded-error.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {type Objection, type Proposal, proposal} from '../../session/changes/proposal.js'
@@ -68,19 +69,19 @@ export async function runningNode(
 }
 
 /**
- * Finds the process whose id is in a file. Errors: NOT_FOUND if the process does not run or is not a partition server;
- * GUARD_FAILED if it belongs to another cluster.
+ * Finds the process whose id is in a file; with `--processes`, its workers have the servers. Errors: NOT_FOUND if the process
+ * does not run or has no partition server; GUARD_FAILED if it belongs to another cluster.
  */
 export async function namedProcess(session: Session, pidFile: string, snapshot: ClusterSnapshot): Promise<NodeProcess> {
   const text = (await readText(session.env.disk, pidFile)).trim()
   if (!/^[1-9]\d*$/.test(text)) throw notFound(sentence`${pidFile} contains no process id`)
   const pid = Number(text)
-  const directories = await directoriesOf(pid)
+  const directories = (await Promise.all([pid, ...(await workersOf(pid))].map(directoriesOf))).flat()
   const running = await localProcess(session, {pid, directories}, snapshot)
   if (running.nodes.length > 0) return running
   throw notFound(
     sentence`process ${pid} in ${pidFile} is not a partition server on this machine`,
-    'it may have exited; name the server with --data-dir DIR. To stop a node started with --processes, send it SIGTERM',
+    'it may have exited; name the server with --data-dir DIR',
   )
 }
 
@@ -153,7 +154,7 @@ function roleObjections(roles: readonly string[]): Objection[] {
  * Elsewhere its servers are asked. Empty if neither is possible.
  */
 async function rolesOf(session: Session, pid: number, nodes: readonly NodeId[]): Promise<readonly string[]> {
-  for (const file of await openFilesOf(pid)) {
+  for (const file of (await Promise.all([pid, ...(await workersOf(pid))].map(openFilesOf))).flat()) {
     const roles = rolesInLogName(basename(file))
     if (roles !== null) return roles
   }
@@ -196,8 +197,10 @@ export async function stopNode(
 /** Sends the signal or the request. Returns a function that tells whether the process has ended. */
 async function beginStop(session: Session, {pid, place, address}: NodeProcess): Promise<() => Promise<boolean>> {
   if (address === null) {
+    // A process with workers holds no directory itself, and exits after them.
+    const start = (await workersOf(pid)).length > 0 ? await startOf(pid) : null
     const isThere = askToStop(pid)
-    return async () => !isThere || (await holderOf(place)) !== pid
+    return async () => !isThere || (start === null ? (await holderOf(place)) !== pid : (await startOf(pid)) !== start)
   }
   const nodes = await session.nodes()
   await nodes.demand(address, 'stopProcess', {})
