@@ -16,7 +16,6 @@ import {boundedOutcomes} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
 import {idsWithinKeyFilter} from './key-filter.js'
 import {isReplaced} from './layout-changes.js'
-import type {LoadBalance} from './replica-choice.js'
 import {type Routing, routingOf} from './routing.js'
 import type {Scatter} from './scatter.js'
 import type {SpaceRead} from './search-request.js'
@@ -32,7 +31,6 @@ export interface GetRequest extends Omit<SpaceRead, 'filter'> {
   /** Where ids are looked up. */
   readonly partitions: readonly PartitionId[]
   readonly ids: readonly string[]
-  readonly loadBalance: LoadBalance
 }
 
 /** Each range of a space can have a document with the same id. */

@@ -18,7 +18,6 @@ import {boundedOutcomes} from './bounded-outcomes.js'
 import {fusedRanks} from './fuse-hits.js'
 import type {HitList, Window} from './merge.js'
 import {type PartialFailure, partialAnswers} from './outcome.js'
-import type {LoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import type {SpaceRead} from './search-request.js'
 
@@ -35,7 +34,6 @@ export function isFewOfFused({to}: Window, {fields, vectors}: Projection): boole
 }
 
 interface Selection extends SpaceRead {
-  readonly loadBalance: LoadBalance
   readonly isLarge?: boolean
 }
 

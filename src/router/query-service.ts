@@ -52,7 +52,8 @@ export class QueryService {
     const space = await refusing('failed', () => this.parts.spaces.find(request, context))
     const {filter, projection, sortKeys} = refusing('invalid', () => checkedAgainst(space, request))
     const partitions = refusing('invalid', () => routingOf(space).named(request.partitionNames))
-    const query = {request, space, filter, projection, context}
+    const loadBalance = readLoadBalance(request.loadBalance)
+    const query = {request, space, filter, projection, loadBalance, context}
     if (sortKeys.length > 0 || request.cursor !== undefined) return this.#sorted(query, sortKeys)
     if (request.documentIds.length > 0) return this.#byIds(query, partitions)
     return refusing('invalid', () => {
@@ -93,7 +94,7 @@ export class QueryService {
   }
 
   async #byIds(
-    {request, space, filter, projection, context}: Query,
+    {request, space, filter, projection, loadBalance, context}: Query,
     partitions: readonly PartitionId[],
   ): Promise<QueryReply> {
     const ids = request.documentIds
@@ -101,7 +102,6 @@ export class QueryService {
     if (ids.length > limits.ids.max)
       refuse('unprocessable', new CodedError('QUERY_INVALID_PARAMS_LENGTH_OF_DOCUMENT_IDS_BEYOND_500'))
     const {gets} = this.parts
-    const loadBalance = readLoadBalance(request.loadBalance)
     const get = {space, partitions, ids, projection, loadBalance, context}
     const {partitionId} = request
     if (partitionId !== undefined) {
@@ -164,11 +164,10 @@ export class QueryService {
   }
 
   async #ask(
-    {request, space, filter, projection, context}: Query,
+    {space, filter, projection, loadBalance, context}: Query,
     shares: readonly Share[],
     answerBytesMax: number = limits.result.max,
   ): Promise<readonly PsResponse<'query'>[]> {
-    const loadBalance = readLoadBalance(request.loadBalance)
     const shareOf = new Map(shares.map((share) => [share.partition, share]))
     const read = (partition: PartitionId, bytesMax: number) => {
       const {offset = 0, limit = 0, shown = 0} = shareOf.get(partition) ?? {}

@@ -18,7 +18,7 @@ import {AnswerSize, documentBytes} from '../rpc/answer-size.js'
 import {DocumentView} from './document-view.js'
 import {withKeyFilter} from './key-filter.js'
 import {refusing} from './refusal.js'
-import {type LoadBalance, readLoadBalance} from './replica-choice.js'
+import {readLoadBalance} from './replica-choice.js'
 import type {RouterParts} from './router-parts.js'
 import {readCursor, type ScrollPosition, writeCursor} from './scroll-cursor.js'
 import {filterOf, partitionsOf, projectionOf, type SearchRequest, type SpaceRead} from './search-request.js'
@@ -41,7 +41,6 @@ export interface ScrollReply {
 interface Scroll extends SpaceRead {
   readonly partitions: readonly PartitionId[]
   readonly limit: number
-  readonly loadBalance: LoadBalance
 }
 
 const {max: limitMax} = limits.page

@@ -17,6 +17,7 @@ import {namesLike} from './document-refusal.js'
 import {withCondition} from './filter-refusal.js'
 import type {PageRequest} from './merge.js'
 import type {VectorQuery} from './query-vectors.js'
+import type {LoadBalance} from './replica-choice.js'
 import {routingOf} from './routing.js'
 import type {SpaceNames} from './space-lookup.js'
 import type {TextQuery} from './text-queries.js'
@@ -58,6 +59,7 @@ export interface SpaceRead {
   readonly space: Space
   readonly filter: Filter | null
   readonly projection: Projection
+  readonly loadBalance: LoadBalance
   readonly context: RequestContext
 }
 

@@ -51,7 +51,7 @@ export interface SearchReply extends PartialFailure {
   readonly ignored?: readonly string[]
 }
 
-interface Search extends Omit<SearchedSpace, 'loadBalance'> {
+interface Search extends SearchedSpace {
   readonly request: SearchRequest
   readonly query: QueryVectors
   /** Whether it is made in pieces. */
@@ -156,6 +156,7 @@ export class SearchService {
       grouping: groupBy === undefined ? null : readGrouping(space, groupBy, to),
       diversity: mmr === undefined ? null : readDiversity(space, mmr, query, to),
       partitions: partitionsOf(space, request),
+      loadBalance: readLoadBalance(request.loadBalance),
       params,
       explanation: request.explain ? new SearchExplanation(this.parts.clock) : null,
       page: null,
@@ -183,9 +184,8 @@ export class SearchService {
 
   /** The search for only what it takes to choose the page, whose documents are read afterwards. */
   #paged(search: Search): Search & {readonly page: PageDocuments} {
-    const {request, space, filter, projection, context, grouping, diversity, isLarge} = search
-    const loadBalance = readLoadBalance(request.loadBalance)
-    const page = new PageDocuments(this.parts.scatter, {space, filter, projection, loadBalance, context, isLarge})
+    const {grouping, diversity} = search
+    const page = new PageDocuments(this.parts.scatter, search)
     const needed = {
       fields: grouping === null ? [] : [grouping.place.field],
       vectors: diversity === null ? [] : [diversity.field],
@@ -238,8 +238,7 @@ export class SearchService {
   }
 
   async #ranked(search: Search, topK: number, size: AnswerSize): Promise<Found> {
-    const searched = {...search, loadBalance: search.request.loadBalance}
-    const ofText = (text: SearchedText) => (topK: number) => searchTexts(this.parts.scatter, text, searched, topK, size)
+    const ofText = (text: SearchedText) => (topK: number) => searchTexts(this.parts.scatter, text, search, topK, size)
     const ofVectors = (query: QueryVectors) => async (topK: number) => {
       const {merged, failure} = await this.#nearest({...search, query}, topK, size)
       const [hits = []] = merged
@@ -290,15 +289,10 @@ export class SearchService {
     return {merged, failure, hasSelected: !selectedNothing(search, lists)}
   }
 
-  #ask(
-    {request, space, partitions, projection, filter, query, params, context, explanation, page, isLarge}: Search,
-    topK: number,
-    size: AnswerSize,
-  ): Promise<readonly ItemOutcome<{hits: readonly HitList[]}>[]> {
-    const loadBalance = readLoadBalance(request.loadBalance)
+  #ask(search: Search, topK: number, size: AnswerSize): Promise<readonly ItemOutcome<{hits: readonly HitList[]}>[]> {
+    const {request, space, partitions, projection, filter, query, params, explanation, page, isLarge} = search
     const {vectors, weights, queries} = query
     const metrics = vectors.map(({field}) => metricOf(space, field, params))
-    const how = {loadBalance, context}
     const ask = (partition: PartitionId, bytesMax: number) => {
       const body = {
         bytesMax,
@@ -316,7 +310,7 @@ export class SearchService {
         isPiece: isLarge,
         explain: explanation !== null,
       }
-      return this.parts.scatter.read(space, partition, 'search', body, how)
+      return this.parts.scatter.read(space, partition, 'search', body, search)
     }
     const timed = explanation?.timing(ask) ?? ask
     return boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)

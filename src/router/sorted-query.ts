@@ -17,7 +17,6 @@ import {AnswerSize} from '../rpc/answer-size.js'
 import {boundedOutcomes} from './bounded-outcomes.js'
 import {windowOf} from './merge.js'
 import {refusing} from './refusal.js'
-import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import {partitionsOf, type SearchRequest, type SpaceRead} from './search-request.js'
 
@@ -30,7 +29,7 @@ type Position = SortPosition & {readonly partition: number}
 /** The cursor is null after the last page. */
 export async function sortedPage(
   scatter: Scatter,
-  {request, space, filter, projection, context}: Query,
+  {request, space, filter, projection, loadBalance, context}: Query,
   keys: SortedQuery['keys'],
 ): Promise<{readonly documents: readonly StoredDocument[]; readonly cursor: string | null}> {
   const {from, to} = windowOf(request.page)
@@ -44,7 +43,6 @@ export async function sortedPage(
     const last = request.cursor === undefined ? null : positionIn(request.cursor, scope, keys.length)
     return {partitions: partitionsOf(space, request), last}
   })
-  const loadBalance = readLoadBalance(request.loadBalance)
   const read = (partition: PartitionId, bytesMax: number) => {
     const after = stringifyJson(last && {...last, isIncluded: partition > last.partition})
     // One more tells whether a page follows.

@@ -21,7 +21,6 @@ import type {FoundHits} from './hybrid-search.js'
 import {mergeHits} from './merge.js'
 import {type ItemOutcome, outcomesOf, partialAnswers} from './outcome.js'
 import type {PageDocuments} from './page-documents.js'
-import {readLoadBalance} from './replica-choice.js'
 import type {Scatter} from './scatter.js'
 import type {SearchExplanation} from './search-explanation.js'
 import type {SpaceRead} from './search-request.js'
@@ -29,7 +28,6 @@ import type {SearchedText} from './text-queries.js'
 
 export interface SearchedSpace extends SpaceRead {
   readonly partitions: readonly PartitionId[]
-  readonly loadBalance: string
   readonly explanation: SearchExplanation | null
   /** Present if the documents are read after the search. */
   readonly page: PageDocuments | null
@@ -44,13 +42,12 @@ const statisticsCall = {onlyStatistics: true, topK: 1, filter: null, projection:
 export async function searchTexts(
   scatter: Scatter,
   {field, text, condition}: SearchedText,
-  {space, partitions, filter, projection, context, explanation, page, ...search}: SearchedSpace,
+  {space, partitions, filter, projection, loadBalance, context, explanation, page, isLarge}: SearchedSpace,
   topK: number,
   size: AnswerSize,
 ): Promise<FoundHits> {
   if (topK > textHitsMax) throw paramError(`a search with texts reaches ${textHitsMax} documents, offset included`)
-  const loadBalance = readLoadBalance(search.loadBalance)
-  const query = {field, text, isPiece: search.isLarge === true}
+  const query = {field, text, isPiece: isLarge === true}
   const read = (partition: PartitionId, call: TextCall, within: RequestContext) =>
     scatter.read(space, partition, 'searchText', {...query, ...call}, {loadBalance, context: within})
   const inHalfTime = withHalfTime(context)

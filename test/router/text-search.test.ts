@@ -51,7 +51,7 @@ async function search(partitions: readonly (readonly Row[])[], topK: number, ser
     partitions: partitions.map((_, at) => pid(at)),
     filter: null,
     projection: onlyIds,
-    loadBalance: 'random',
+    loadBalance: 'random' as const,
     context: {remainingMs: () => leftMs} as RequestContext,
     explanation,
     page: null,
