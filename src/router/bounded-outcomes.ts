@@ -1,6 +1,6 @@
 /** Reads documents from several partitions, which together send no more than an answer may have. */
 
-import type {Document} from '../entity/document.js'
+import type {Document, StoredDocument} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
 import {toCodedError} from '../errors/coded-error.js'
 import {type AnswerSize, answerTooLarge, isAnswerTooLarge} from '../rpc/answer-size.js'
@@ -42,6 +42,9 @@ export async function boundedOutcomes<T>(
   }
   return outcomes
 }
+
+/** The `documentsOf` of most answers. */
+export const documentsIn = ({documents}: {readonly documents: readonly StoredDocument[]}) => documents
 
 function isRefused(outcome: ItemOutcome<unknown>): boolean {
   return 'error' in outcome && isAnswerTooLarge(outcome.error)

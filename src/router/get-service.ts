@@ -12,7 +12,7 @@ import {addTo} from '../entity/maps.js'
 import {CodedError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import {renderedList} from './answer-steps.js'
-import {boundedOutcomes} from './bounded-outcomes.js'
+import {boundedOutcomes, documentsIn} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
 import {idsWithinKeyFilter} from './key-filter.js'
 import {isReplaced} from './layout-changes.js'
@@ -147,12 +147,7 @@ export class GetService {
       const query = {...body, filter, offset: 0, limit: wanted.length}
       return this.scatter.read(space, partition, 'query', query, {loadBalance, context})
     }
-    const outcomes = await boundedOutcomes(
-      [...idsByPartition.keys()],
-      new AnswerSize(),
-      read,
-      ({documents}) => documents,
-    )
+    const outcomes = await boundedOutcomes([...idsByPartition.keys()], new AnswerSize(), read, documentsIn)
     const found = new Map<string, StoredDocument[]>()
     const failed = new Map<string, CodedError>()
     for (const outcome of outcomes) {

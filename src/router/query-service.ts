@@ -14,7 +14,7 @@ import {CodedError, paramError} from '../errors/coded-error.js'
 import {AnswerSize, isAnswerTooLarge} from '../rpc/answer-size.js'
 import type {PsResponse} from '../rpc/ps-api.js'
 import {onlyIds} from '../rpc/ps-messages.js'
-import {boundedOutcomes} from './bounded-outcomes.js'
+import {boundedOutcomes, documentsIn} from './bounded-outcomes.js'
 import {DocumentView} from './document-view.js'
 import type {QueryReply} from './get-service.js'
 import {refuseWithKeyFilter, withKeyFilter} from './key-filter.js'
@@ -175,7 +175,7 @@ export class QueryService {
       return this.parts.scatter.read(space, partition, 'query', body, {loadBalance, context})
     }
     const size = new AnswerSize(answerBytesMax)
-    const outcomes = await boundedOutcomes([...shareOf.keys()], size, read, ({documents}) => documents)
+    const outcomes = await boundedOutcomes([...shareOf.keys()], size, read, documentsIn)
     return outcomes.map((outcome) => {
       if ('error' in outcome) throw outcome.error
       return outcome.answer

@@ -14,7 +14,7 @@ import {jsonOrNull, parseJson, stringifyJson} from '../entity/json.js'
 import {limits} from '../entity/limits.js'
 import {paramError} from '../errors/coded-error.js'
 import {AnswerSize} from '../rpc/answer-size.js'
-import {boundedOutcomes} from './bounded-outcomes.js'
+import {boundedOutcomes, documentsIn} from './bounded-outcomes.js'
 import {windowOf} from './merge.js'
 import {refusing} from './refusal.js'
 import type {Scatter} from './scatter.js'
@@ -49,12 +49,7 @@ export async function sortedPage(
     const query = {filter, keys, after, limit: to + 1, projection, bytesMax}
     return scatter.read(space, partition, 'sorted', query, {loadBalance, context})
   }
-  const outcomes = await boundedOutcomes(
-    partitions,
-    new AnswerSize(limits.answer.max),
-    read,
-    ({documents}) => documents,
-  )
+  const outcomes = await boundedOutcomes(partitions, new AnswerSize(limits.answer.max), read, documentsIn)
   const found = outcomes.flatMap((outcome) => {
     if ('error' in outcome) throw outcome.error
     const values = parseJson(outcome.answer.values) as readonly Position['values'][]

@@ -16,7 +16,7 @@ import {paramError} from '../errors/coded-error.js'
 import type {AnswerSize} from '../rpc/answer-size.js'
 import type {PsRequest, PsResponse} from '../rpc/ps-api.js'
 import {onlyIds} from '../rpc/ps-messages.js'
-import {boundedOutcomes} from './bounded-outcomes.js'
+import {boundedOutcomes, documentsIn} from './bounded-outcomes.js'
 import type {FoundHits} from './hybrid-search.js'
 import {mergeHits} from './merge.js'
 import {type ItemOutcome, outcomesOf, partialAnswers} from './outcome.js'
@@ -62,8 +62,7 @@ export async function searchTexts(
   }
   const ask = (partition: PartitionId, bytesMax: number) => read(partition, {bytesMax, ...wire}, context)
   const timed = explanation?.timing(ask) ?? ask
-  const documentsOf = ({documents}: PsResponse<'searchText'>) => documents
-  const outcomes = await boundedOutcomes(partitions, size, page?.noting(timed, documentsOf) ?? timed, documentsOf)
+  const outcomes = await boundedOutcomes(partitions, size, page?.noting(timed, documentsIn) ?? timed, documentsIn)
   const {answers, failure} = partialAnswers(outcomes, 'reads', context.notes)
   // The statistics that have chosen the hits count, although writes may have changed them since.
   const scoreOf = textScorer([...new Map([...statisticsByPartition(outcomes), ...known]).values()])
