@@ -42,7 +42,7 @@ export class ReplicaChoice {
   ) {}
 
   /** The live servers that hold the partition, in the order in which to ask them. */
-  forRead(partition: Partition, loadBalance: LoadBalance): readonly Server[] {
+  forRead(partition: Partition, loadBalance: Exclude<LoadBalance, 'leader'>): readonly Server[] {
     const servers: Server[] = []
     for (const node of partition.replicas ?? []) {
       const server = this.view.servers.get(node)
@@ -54,7 +54,7 @@ export class ReplicaChoice {
   /** The leader comes first. The other replicas can name a new leader if it has changed. */
   forWrite(partition: Partition): readonly Server[] {
     const rank = ({name}: Server) => (name === partition.leader_name ? 0 : 1)
-    return this.#faultyLast([...this.#live(partition)].sort((a, b) => rank(a) - rank(b)))
+    return this.#faultyLast(this.#live(partition).sort((a, b) => rank(a) - rank(b)))
   }
 
   markFaulty(node: NodeId): void {
@@ -88,12 +88,11 @@ export class ReplicaChoice {
     return inTurn.sort((a, b) => this.#calls(a.name) - this.#calls(b.name))
   }
 
-  #live({replicas = []}: Partition): readonly Server[] {
+  #live({replicas = []}: Partition): Server[] {
     return replicas.map((node) => this.view.servers.get(node)).filter((server) => server !== undefined)
   }
 
   #mayRead({leader_name: leader, status}: Partition, node: NodeId, loadBalance: LoadBalance): boolean {
-    if (loadBalance === 'leader') return node === leader
     if (loadBalance === 'not_leader' && node === leader) return false
     return !this.options.raftConsistent || status?.[node] !== ReplicaState.notReady
   }
