@@ -108,8 +108,8 @@ function hasInfinity(value: unknown): boolean {
 }
 
 function stringArray(field: string, value: unknown, bytesMax: number): readonly string[] {
-  const elements: readonly unknown[] =
-    typeof value === 'string' ? value.split(elementSeparator, limits.elements.max + 1) : readArray(field, value)
+  const elements = typeof value === 'string' ? value.split(elementSeparator, limits.elements.max + 1) : value
+  if (!Array.isArray(elements)) throw mismatch(field, value, 'STRINGARRAY')
   requireFewElements(elements.length)
   return elements.map((element) => boundedString(field, element, bytesMax, 'STRINGARRAY'))
 }
@@ -120,11 +120,6 @@ export function requireFewElements(count: number): void {
   throw paramError(
     `the arrays of a document have at most ${limits.elements.max} strings together, so spread them over several documents`,
   )
-}
-
-function readArray(field: string, value: unknown): readonly unknown[] {
-  if (!Array.isArray(value)) throw mismatch(field, value, 'STRINGARRAY')
-  return value
 }
 
 function date(field: string, value: unknown): bigint {
