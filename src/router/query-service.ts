@@ -93,17 +93,14 @@ export class QueryService {
     return {total: documents.length, cursor, documents: new DocumentView(space).renderAll(documents)}
   }
 
-  async #byIds(
-    {request, space, filter, projection, loadBalance, context}: Query,
-    partitions: readonly PartitionId[],
-  ): Promise<QueryReply> {
-    const ids = request.documentIds
+  async #byIds(query: Query, partitions: readonly PartitionId[]): Promise<QueryReply> {
+    const {request, space, filter, context} = query
+    const {documentIds: ids, partitionId} = request
     if (filter !== null) refuse('invalid', new CodedError('QUERY_INVALID_PARAMS_BOTH_DOCUMENT_IDS_AND_FILTER'))
     if (ids.length > limits.ids.max)
       refuse('unprocessable', new CodedError('QUERY_INVALID_PARAMS_LENGTH_OF_DOCUMENT_IDS_BEYOND_500'))
     const {gets} = this.parts
-    const get = {space, partitions, ids, projection, loadBalance, context}
-    const {partitionId} = request
+    const get = {...query, partitions, ids}
     if (partitionId !== undefined) {
       refuseWithKeyFilter('documents by their docids', context)
       const partition = refusing('invalid', () => requirePartition(space, partitionId))

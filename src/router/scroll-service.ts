@@ -103,15 +103,10 @@ export class ScrollService {
     return {documents, position}
   }
 
-  #ask(
-    {space, filter, projection, loadBalance, context}: Scroll,
-    position: ScrollPosition,
-    limit: number,
-    bytesMax: number,
-  ) {
-    const {partition, from, to, shown} = position
+  #ask(scroll: Scroll, {partition, from, to, shown}: ScrollPosition, limit: number, bytesMax: number) {
+    const {space, filter, projection} = scroll
     const body = {filter, from, to, limit, bytesMax, projection, atLeast: shown}
-    return this.parts.scatter.read(space, partition as PartitionId, 'scroll', body, {loadBalance, context})
+    return this.parts.scatter.read(space, partition as PartitionId, 'scroll', body, scroll)
   }
 }
 

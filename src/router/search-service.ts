@@ -56,8 +56,6 @@ interface Search extends SearchedSpace {
   readonly query: QueryVectors
   /** Whether it is made in pieces. */
   readonly hasPieces: boolean
-  /** Whether all its calls give way to small reads, however little each of them asks for. */
-  readonly isLarge: boolean
   readonly texts: readonly SearchedText[]
   /** Null unless several lists are ranked together. */
   readonly lists: RankedLists | null

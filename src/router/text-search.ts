@@ -31,7 +31,8 @@ export interface SearchedSpace extends SpaceRead {
   readonly explanation: SearchExplanation | null
   /** Present if the documents are read after the search. */
   readonly page: PageDocuments | null
-  readonly isLarge?: boolean
+  /** Whether all its calls give way to small reads, however little each of them asks for. */
+  readonly isLarge: boolean
 }
 
 type TextCall = Omit<PsRequest<'searchText'>, 'partitionId' | 'field' | 'text' | 'leader'>
@@ -47,7 +48,7 @@ export async function searchTexts(
   size: AnswerSize,
 ): Promise<FoundHits> {
   if (topK > textHitsMax) throw paramError(`a search with texts reaches ${textHitsMax} documents, offset included`)
-  const query = {field, text, isPiece: isLarge === true}
+  const query = {field, text, isPiece: isLarge}
   const read = (partition: PartitionId, call: TextCall, within: RequestContext) =>
     scatter.read(space, partition, 'searchText', {...query, ...call}, {loadBalance, context: within})
   const inHalfTime = withHalfTime(context)

@@ -55,6 +55,7 @@ async function search(partitions: readonly (readonly Row[])[], topK: number, ser
     context: {remainingMs: () => leftMs} as RequestContext,
     explanation,
     page: null,
+    isLarge: false,
   }
   const scatter = {read} as unknown as Scatter
   const {hits, failure} = await searchTexts(
