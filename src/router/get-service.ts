@@ -50,7 +50,12 @@ export class GetService {
    * of a partition that may have a missing document.
    */
   async stored(request: GetRequest): Promise<readonly StoredDocument[]> {
-    const {found, failed} = await this.#everywhere(request)
+    const routing = routingOf(request.space)
+    const first = await this.#ask(request, request.ids, (id) => routing.candidatesOf(id))
+    const missing = request.ids.filter((id) => !first.found.has(id))
+    const second = await this.#ask(request, missing, (id) => others(routing, id))
+    const found = new Map([...second.found, ...first.found])
+    const failed = new Map([...first.failed, ...second.failed].filter(([id]) => !found.has(id)))
     const [error] = failed.values()
     if (error !== undefined) throw error
     const documents = request.ids.flatMap((id) => found.get(id) ?? [])
@@ -84,9 +89,8 @@ export class GetService {
     const answers = found[Symbol.iterator]()
     const elements = ids.map((id, index) => {
       const docid = docids[index]
-      const document: StoredDocument | CodedError | null =
-        docid instanceof CodedError ? docid : (answers.next().value ?? null)
-      return document === null || document instanceof CodedError ? missed(id, document ?? undefined) : document
+      const answer = docid instanceof CodedError ? docid : answers.next().value
+      return answer === undefined || answer instanceof CodedError ? missed(id, answer) : answer
     })
     return this.#reply(request, elements, next)
   }
@@ -104,26 +108,16 @@ export class GetService {
     partition: PartitionId,
     docids: readonly number[],
     next: boolean,
-  ): Promise<readonly (StoredDocument | CodedError | null)[]> {
+  ): Promise<readonly (StoredDocument | CodedError | undefined)[]> {
     const body = {docids, next, projection}
     try {
       const {documents, found} = await this.scatter.read(space, partition, 'getByDocid', body, {loadBalance, context})
       const hits = documents[Symbol.iterator]()
-      return found.map((isHit) => (isHit ? (hits.next().value ?? null) : null))
+      return found.map((isHit) => (isHit ? hits.next().value : undefined))
     } catch (thrown) {
       if (!(thrown instanceof CodedError) || isReplaced(thrown) || isAnswerTooLarge(thrown)) throw thrown
       return docids.map(() => thrown)
     }
-  }
-
-  async #everywhere(request: GetRequest): Promise<{found: Found; failed: FailedIds}> {
-    const routing = routingOf(request.space)
-    const first = await this.#ask(request, request.ids, (id) => routing.candidatesOf(id))
-    const missing = request.ids.filter((id) => !first.found.has(id))
-    const second = await this.#ask(request, missing, (id) => others(routing, id))
-    const found = new Map([...second.found, ...first.found])
-    const failed = [...first.failed, ...second.failed].filter(([id]) => !found.has(id))
-    return {found, failed: new Map(failed)}
   }
 
   async #ask(
