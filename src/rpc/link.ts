@@ -2,7 +2,7 @@
 
 import {sentence} from '../entity/sentence.js'
 import type {Clock, Timer} from '../env/clock.js'
-import {type Connection, type ConnectionEvents, outgoingBytesMax} from '../env/net/connection.js'
+import {type Connection, type ConnectionEvents, callFailed, outgoingBytesMax} from '../env/net/connection.js'
 import {type DialEnv, type DialOptions, dial, notSent} from '../env/net/dial.js'
 import {type Frame, FrameKind, frameBytesMax, frameHeaderBytes} from '../env/net/frame.js'
 import {assertMeant, type NodePlace} from '../env/net/introduction.js'
@@ -129,11 +129,7 @@ export class Link implements ConnectionEvents {
 }
 
 function lost({host, port}: Address, why: string, cause?: unknown): CodedError {
-  return new CodedError('CALL_RPCCLIENT_FAILED', `${host}:${port}: ${why}`, {
-    outcome: 'unknown',
-    retryable: true,
-    cause,
-  })
+  return callFailed(`${host}:${port}: ${why}`, cause)
 }
 
 export function timedOut(method: string, timeoutMs: number, outcome: 'rejected' | 'unknown'): CodedError {

@@ -143,6 +143,7 @@ function joinedSize(payload: Uint8Array): number {
   return payload.length <= joinedPayloadBytesMax ? payload.length : 0
 }
 
-function callFailed(detail: string): CodedError {
-  return new CodedError('CALL_RPCCLIENT_FAILED', detail, {outcome: 'unknown', retryable: true})
+/** The other node may have received the request. */
+export function callFailed(detail: string, cause?: unknown): CodedError {
+  return new CodedError('CALL_RPCCLIENT_FAILED', detail, {outcome: 'unknown', retryable: true, cause})
 }
