@@ -1,9 +1,8 @@
 /** Stores the files of a directory as blocks, and writes them back. Neither holds more than a few blocks in memory. */
-import {Buffer} from 'node:buffer'
 import {dirname, join} from 'node:path'
 import {crc32} from 'node:zlib'
 import type {StoredFile} from '../entity/backup.js'
-import {type Disk, withFile} from '../env/disk.js'
+import {type Disk, readBytesAt, withFile} from '../env/disk.js'
 import {inside} from '../env/files/inside.js'
 import {RunningTasks} from '../env/tasks/running-tasks.js'
 import {dataCorrupt} from '../errors/coded-error.js'
@@ -29,8 +28,7 @@ export async function storeFiles(
       await withFile(disk, join(directory, path), {readOnly: true}, async (file) => {
         for (;;) {
           await inFlight.room()
-          const block = Buffer.allocUnsafe(blockBytes)
-          const read = block.subarray(0, await file.read(block, bytes))
+          const read = await readBytesAt(file, bytes, blockBytes)
           if (read.length === 0) break
           const at = stored.length
           stored.push('')

@@ -4,7 +4,7 @@ import {Readable} from 'node:stream'
 import {finished} from 'node:stream/promises'
 import {createGunzip} from 'node:zlib'
 import {sentence, type Text} from '../entity/sentence.js'
-import type {Disk, DiskFile} from '../env/disk.js'
+import {type Disk, type DiskFile, readBytesAt} from '../env/disk.js'
 import {CodedError, misuse} from '../errors/coded-error.js'
 
 const chunkBytes = 256 * 1024
@@ -72,11 +72,10 @@ export function unreadable(path: string): (cause: Error) => never {
 
 async function* fileChunks(file: DiskFile, path: string): AsyncGenerator<Buffer> {
   for (let position = 0; ; ) {
-    const chunk = Buffer.allocUnsafe(chunkBytes)
-    const length = await file.read(chunk, position).catch(unreadable(path))
-    if (length === 0) return
-    position += length
-    yield chunk.subarray(0, length)
+    const chunk = await readBytesAt(file, position, chunkBytes).catch(unreadable(path))
+    if (chunk.length === 0) return
+    position += chunk.length
+    yield chunk
   }
 }
 
