@@ -7,7 +7,7 @@
  */
 
 import {once} from 'node:events'
-import {type AddressInfo, connect, createServer} from 'node:net'
+import {type AddressInfo, connect, createServer, type Server} from 'node:net'
 import {
   type ConnectionOptions,
   connect as connectTls,
@@ -76,15 +76,13 @@ export const systemNetwork: Network = {
     const socket = tls === undefined ? connect(address) : connectTls({...tls, ...address})
     return socket.setNoDelay(true)
   },
-  async listen({host, port}, {tls, connectionsMax, onTrouble}, accept) {
+  async listen(address, {tls, connectionsMax, onTrouble}, accept) {
     const secured = tls === undefined ? null : createTlsServer({...tls, noDelay: true}, accept)
     tls?.onRenewed?.((context) => secured?.setSecureContext({...tls, ...context}))
     const server = secured ?? createServer({noDelay: true}, accept)
     server.maxConnections = connectionsMax
     server.on('tlsClientError', onTrouble)
-    await once(server.listen({host, port}), 'listening').catch((error: NodeJS.ErrnoException) => {
-      throw listenError(error, host, port)
-    })
+    await listenAt(server, address)
     // later errors concern a single connection, for which no file descriptor was left
     server.on('error', onTrouble)
     return {
@@ -94,11 +92,13 @@ export const systemNetwork: Network = {
   },
 }
 
-/** Converts EADDRINUSE to PORT_TAKEN, which names the port; returns other errors unchanged. */
-export function listenError(error: NodeJS.ErrnoException, host: string, port: number): Error {
-  if (error.code !== 'EADDRINUSE') return error
-  return new CodedError('PORT_TAKEN', `${host}:${port} is in use`, {
-    hint: sentence`Stop the process that uses the port, or choose another port in the configuration or by a flag.`,
-    cause: error,
+/** Resolves when the server listens. Throws PORT_TAKEN, which names the port, and other errors unchanged. */
+export async function listenAt(server: Server, {host, port}: Address): Promise<void> {
+  await once(server.listen({host, port}), 'listening').catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EADDRINUSE') throw error
+    throw new CodedError('PORT_TAKEN', `${host}:${port} is in use`, {
+      hint: sentence`Stop the process that uses the port, or choose another port in the configuration or by a flag.`,
+      cause: error,
+    })
   })
 }

@@ -6,11 +6,10 @@
  */
 
 import {fork} from 'node:child_process'
-import {once} from 'node:events'
 import {readFile} from 'node:fs/promises'
 import {createServer, type Socket} from 'node:net'
 import type {Readable} from 'node:stream'
-import {listenError} from '../net/network.js'
+import {listenAt} from '../net/network.js'
 import {childEnvironment} from './child-environment.js'
 import {pipeVariable, tellProgress, wordFrom} from './detached.js'
 import {environmentOf} from './process-info.js'
@@ -94,10 +93,7 @@ export async function acceptConnections(
   take: (connection: Socket) => void,
 ): Promise<{close(): void}> {
   const server = createServer({pauseOnConnect: true}, take)
-  server.listen(address)
-  await once(server, 'listening').catch((thrown: NodeJS.ErrnoException) => {
-    throw listenError(thrown, address.host, address.port)
-  })
+  await listenAt(server, address)
   return server
 }
 
