@@ -10,6 +10,7 @@ import {paddedDimension, type ResidentIndex} from './index-layout.js'
 import {centreCodes, codesOfList, homeList, listArrays} from './lists-layout.js'
 import type {IndexedPart, QuerySearch, SearchTerms} from './query-search.js'
 import {batchRowsMax, batchRowsMin, codeMicros, screenMicros} from './search-costs.js'
+import {tiesMax} from './shortlist.js'
 import {Smallest} from './smallest.js'
 
 export interface Probing {
@@ -29,6 +30,8 @@ const probesMargin = 1.5
 const candidatesMargin = 1.25
 /** A vector of a list may be at a smaller angle to the query than its centre: by so many standard deviations of chance. */
 const angleDeviations = 3
+/** Covers the rounding of heads and of scores to f32, relative to a length or a distance. */
+const roundingError = 1e-6
 
 /** Returns null if the effort is not one of lists. */
 export function probingOf(index: ResidentIndex, {nprobe, lists, rerank}: Effort, topK: number): Probing | null {
@@ -73,6 +76,10 @@ export function* probeLists(
   const bitmap = accepted?.bitmap ?? null
   const candidates = index.coding === 'signs' ? new Candidates(candidatesMax(search.terms, probing)) : null
   const {rows, distances} = search.withCodes(centreCodes(index))
+  // A row at the centre of its list, as equal vectors often are, gets no slack from its signs.
+  const blur = roundingError * lengthOf(search.query)
+  const marginAt = (distance: number) =>
+    roundingError * Math.abs(distance) + blur * (blur + 2 * Math.sqrt(Math.abs(distance)))
   let [probed, compared, batchRows] = [0, 0, batchRowsMin]
   for (const list of listsInOrder(search, index)) {
     const end = starts[list + 1] ?? 0
@@ -87,7 +94,8 @@ export function* probeLists(
       let micros = (last - slot) * gatherMicros + count * screenMicros(index.dimension)
       if (count > 0) {
         const scratch = search.withCodes(codes)
-        const limit = Math.min(search.shortlist.limit, candidates?.limit ?? Infinity)
+        const {limit: hitLimit} = search.shortlist
+        const limit = candidates === null ? hitLimit : Math.min(hitLimit + marginAt(hitLimit), candidates.limit)
         const kept = scratch.kernels.screenBySigns(rows.byteOffset, count, probing.slack, limit, distances.byteOffset)
         if (candidates === null) micros += search.proposeByCodes(part, scratch, kept)
         else for (let at = 0; at < kept; at++) candidates.add(members[rows[at] ?? 0] ?? 0, distances[at] ?? 0)
@@ -101,8 +109,13 @@ export function* probeLists(
     else compared = comparedBefore
     if (candidates !== null && search.spend(queryMicros(index.dimension))) yield
   }
-  for (const {row, low} of candidates?.best() ?? []) search.shortlist.propose(part, row, low, Infinity)
+  for (const {row, low} of candidates?.best() ?? []) search.shortlist.propose(part, row, low - marginAt(low), Infinity)
   if (candidates !== null) yield* search.settle()
+}
+
+/** Never 0, so that it can be multiplied with an infinite limit. */
+function lengthOf(vector: Float32Array): number {
+  return Math.sqrt(vector.reduce((sum, x) => sum + x * x, Number.MIN_VALUE))
 }
 
 /** Signs cannot tell that a row is too near for the bound, so such rows must not take the places of others. */
@@ -124,7 +137,7 @@ function listsInOrder(search: QuerySearch, index: ResidentIndex): number[] {
   kernels.estimateByCodes(rows.byteOffset, trained, distances.byteOffset)
   if (index.isInnerProduct) {
     const {reaches} = listArrays(scratch.buffer, index)
-    const chance = angleDeviations * Math.sqrt(search.query.reduce((sum, x) => sum + x * x, 0) / index.dimension)
+    const chance = (angleDeviations * lengthOf(search.query)) / Math.sqrt(index.dimension)
     for (const list of others) distances[list] = ((distances[list] ?? 0) - chance) * (reaches[list] ?? 0)
   }
   return [home, trained, ...others.sort((a, b) => (distances[a] ?? 0) - (distances[b] ?? 0))]
@@ -148,10 +161,11 @@ function gather(
   return count
 }
 
-/** The rows with the lowest bounds on their distance. Of equal ones, such as those of equal vectors, the first are kept. */
+/** The rows with the lowest bounds on their distance. Of those that tie with the last, as equal vectors do, `tiesMax` are kept. */
 class Candidates {
   readonly #lows: Smallest
   readonly #found: {readonly row: number; readonly low: number}[] = []
+  readonly #ties = new Map<number, number>()
 
   constructor(count: number) {
     this.#lows = new Smallest(count)
@@ -162,7 +176,8 @@ class Candidates {
   }
 
   add(row: number, low: number): void {
-    if (!(low < this.limit)) return
+    if (low === this.limit) this.#ties.set(low, (this.#ties.get(low) ?? 0) + 1)
+    if (!(low <= this.limit) || (this.#ties.get(low) ?? 0) > tiesMax) return
     this.#lows.add(low)
     this.#found.push({row, low})
   }

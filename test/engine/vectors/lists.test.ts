@@ -5,6 +5,7 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {SearchNotes} from '../../../src/engine/search-notes.js'
 import {indexArrayBytes} from '../../../src/engine/vectors/index-layout.js'
 import {listCount} from '../../../src/engine/vectors/lists-layout.js'
+import {nearestRows} from '../../../src/engine/vectors/nearest.js'
 import type {VectorField} from '../../../src/engine/vectors/vector-field.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 import {accepting, exactHits, PartMaker, topics} from './vector-parts.js'
@@ -64,6 +65,22 @@ describe.each(['L2', 'InnerProduct'] as const)(`compressed lists by %s, SEED=${s
       ),
     ]
     expect(await maker.search(field, parts, new Float32Array(8).fill(1), {topK: 25})).toHaveLength(25)
+  })
+
+  test('return all rows that tie with the last hit, so that pages can order them by id', async () => {
+    const random = new SeededRandom(seed)
+    const field = compressedField(128, metric)
+    const same = Float32Array.from(random.vector(field.length))
+    const values = Array.from({length: 5_000}, (_, row) =>
+      row % 2 === 0 ? same : Float32Array.from(random.vector(field.length)),
+    )
+    const parts = [await partOf(field, values), await partOf(field, values.toReversed())]
+    for (const query of [same, same.map((value, at) => value + (at % 3) / 100)]) {
+      const notes = new SearchNotes()
+      const search = {queries: [query], topK: 10, exact: false, params: {}, notes}
+      const [hits = []] = await nearestRows(maker.runtime, field, parts, search)
+      expect([notes.by, hits.length]).toEqual(['index', 5_000])
+    }
   })
 })
 
