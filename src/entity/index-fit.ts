@@ -67,7 +67,7 @@ function rotationFault({opq}: JsonObject, dimension: number): string | null {
 
 function divisionFault(name: string, parts: number, dimension: number): string | null {
   if (dimension % parts === 0) return null
-  return `Dimension [${dimension}] cannot divide by ${name} [${parts}]: choose a divisor of the dimension`
+  return `Dimension [${dimension}] cannot divide by ${name} [${parts}]: set it to a divisor of the dimension, such as 1`
 }
 
 function outside(params: JsonObject, key: string, min: number, max: number): string | null {
