@@ -174,6 +174,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       const options = {...job.options, rowsMax, firstRowId: this.flags['row-ids'] ? rowsBefore : null}
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
+        if (file.source.hasTitle) this.#note(job, sentence`left out of ${file.path}: the title above the header`)
         for (const name of withPaths(file.source, options.map).missingIn(file.head))
           this.#note(job, sentence`--map: none of the first ${file.head.length} rows of ${path} has a value at ${name}`)
         const prepared = target ?? (await this.#prepare(file, job, false))
@@ -395,6 +396,7 @@ function namingSources(watcher: ImportWatcher, {chunks}: TextFiles): ImportWatch
   return {
     onProgress: (progress) => watcher.onProgress(progress),
     onWait: (reason) => watcher.onWait(reason),
+    onDoubt: (cell, file, hasLines) => watcher.onDoubt(cell, file, hasLines),
     onRefused(row, file, hasLines) {
       const chunk = chunks[row.place - 1]
       watcher.onRefused({...row, reason: joined([`${chunk?.source}:${chunk?.line}`, row.reason], ': ')}, file, hasLines)

@@ -153,7 +153,7 @@ _SCORE is the squared distance for the metric L2 and the number of differing bit
     const {vector, like = '', 'vector-file': file} = this.flags
     if (vector !== undefined) return vectorIn(vector, field)
     if (file !== undefined) {
-      const [first = []] = await firstVectors(this.env, file, 1)
+      const [first = []] = await firstVectors(this.env, {path: file, field: field.name}, 1)
       return checkedVector(Array.from(first, Number), field)
     }
     const [document] = await getDocuments(calls, schema, [like], {

@@ -40,8 +40,8 @@ export function csvDialect(beginning: string, wishes: DialectWishes): CsvDialect
   const rows = rowsOf(isPadded ? withoutPadding(sample, delimiter) : sample, delimiter, newline)
   const skipped = declared === undefined ? 0 : 1
   const table = rows.slice(skipped).map((row) => (hasFormulaGuard ? row.map(unguarded) : row))
-  const {rowsAbove, columns} = tableHeader(table, usualWidth(table), wishes)
-  return {...layout, rowsAbove: skipped + rowsAbove, columns}
+  const header = tableHeader(table, usualWidth(table), wishes)
+  return {...layout, ...header, rowsAbove: skipped + header.rowsAbove}
 }
 
 /** Line ends within quotes belong to their cells, and tell nothing about the file. */

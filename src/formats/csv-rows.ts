@@ -28,7 +28,7 @@ interface Parsed {
   readonly meta: {readonly cursor: number}
 }
 
-type CsvRows = Pick<RowSource, 'usesSemicolons' | 'columns' | 'pieces'>
+type CsvRows = Pick<RowSource, 'usesSemicolons' | 'hasTitle' | 'columns' | 'pieces'>
 
 /** Errors: USAGE if the beginning has no rows. */
 export async function csvRows(text: AsyncGenerator<string>, wishes: DialectWishes): Promise<CsvRows> {
@@ -37,6 +37,7 @@ export async function csvRows(text: AsyncGenerator<string>, wishes: DialectWishe
   const dialect = csvDialect(sample, wishes)
   return {
     columns: dialect.columns,
+    hasTitle: dialect.hasTitle,
     usesSemicolons: dialect.delimiter[0] === ';',
     pieces: withoutTotal(pieces(sample, text, dialect), dialect.columns.length),
   }
@@ -123,13 +124,15 @@ class PieceReader {
       const place = this.#line
       this.#line += cells.reduce((lines, cell) => lines + lineFeedsIn(cell), 1)
       const isAbove = this.#rows++ < this.dialect.rowsAbove
-      if (!isAbove && !isEmpty(cells)) rows.push(this.#row(place, cells))
+      // In a file with one column, this is how programs write a row that has no value.
+      const isGap = this.dialect.columns.length === 1 && cells[0] === emptyText
+      if (!isAbove && (isGap || !isEmpty(cells))) rows.push(this.#row(place, cells))
     }
   }
 
   #row(place: number, cells: readonly string[]): Row {
     const {columns, hasFormulaGuard} = this.dialect
-    const fault = widthFault(cells, columns.length)
+    const fault = rowFault(cells, columns)
     const values = cells.map((cell) =>
       cell === emptyText ? '' : (hasFormulaGuard ? unguarded(cell) : cell) || undefined,
     )
@@ -138,7 +141,9 @@ class PieceReader {
 }
 
 /** Spreadsheets leave out empty cells at the end of a row, or add some. */
-function widthFault(cells: readonly string[], width: number): Text | null {
+function rowFault(cells: readonly string[], columns: readonly string[]): Text | null {
+  const width = columns.length
+  if (width > 1 && columns.every((name, at) => name === cells[at])) return sentence`it repeats the header`
   if (cells.length === 1 && width > 1) return sentence`it has only one cell`
   if (cells.length <= width || isEmpty(cells.slice(width))) return null
   return sentence`it has ${cells.length} cells, and the header has ${width}`

@@ -29,6 +29,8 @@ export interface RowSource {
   readonly hasLines: boolean
   /** Whether semicolons are between the cells, as where the comma is the decimal sign. */
   readonly usesSemicolons?: boolean
+  /** Whether text above the header was taken for a title, and left out. */
+  readonly hasTitle?: boolean
   /** JSON has no header: there, names are added while rows are read. */
   readonly columns: readonly string[]
   /** By column, the type of the field that it was exported from, if the file says so. */

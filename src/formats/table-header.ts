@@ -6,6 +6,8 @@ import type {Row} from './row-source.js'
 export interface TableHeader {
   /** Rows up to and including the header. */
   readonly rowsAbove: number
+  /** Whether any row above the header has text. */
+  readonly hasTitle: boolean
   /** Empty for a column that is left out. */
   readonly columns: readonly string[]
 }
@@ -23,22 +25,21 @@ export function tableHeader(
 ): TableHeader {
   if (width === 0) throw misuse(sentence`${path} has no rows`)
   if (names !== null) {
-    if (names.length === width) return {rowsAbove: 0, columns: names}
+    if (names.length === width) return {rowsAbove: 0, hasTitle: false, columns: names}
     throw misuse(sentence`--names has ${names.length} names, and ${path} has ${width} columns`)
   }
   const used = Array.from({length: width}, (_, at) => at).filter((at) => rows.some((row) => row[at]?.trim()))
   // pandas gives its index no name.
   const isHeader = (row: readonly string[]) =>
     filled(row) * 2 > used.length || (used.length === 2 && filled(row) === 1 && Boolean(row[used[1] ?? 0]?.trim()))
-  const at = Math.max(
-    0,
-    rows.findIndex((row) => row.length > (used.at(-1) ?? 0) && isHeader(row)),
-  )
+  const wide = rows.findIndex((row) => row.length > (used.at(-1) ?? 0) && isHeader(row))
+  const at = wide === 1 && isShortHeader(rows) ? 0 : Math.max(0, wide)
+  const hasTitle = rows.slice(0, at).some((row) => filled(row) > 0)
   const header = (rows[at] ?? []).map((cell) => cell.trim())
   // Data rows that end with a delimiter have more cells than the header.
   if (header.length > (used.at(-1) ?? 0)) while (header.length < width) header.push('')
   if (header.length > 1 && header.every((cell) => number.test(cell)) && header.some((cell) => /\D/.test(cell))) {
-    return {rowsAbove: at, columns: header.map((_, column) => String(column))}
+    return {rowsAbove: at, hasTitle, columns: header.map((_, column) => String(column))}
   }
   const found = header.find((cell) => value.test(cell))
   if (found !== undefined) {
@@ -54,7 +55,14 @@ export function tableHeader(
     if (cells.every((cell) => cell === '')) return ''
     return column <= (used[0] ?? 0) || name !== '' ? indexName(header, cells) : `column ${column + 1}`
   })
-  return {rowsAbove: at + 1, columns: distinct(columns)}
+  return {rowsAbove: at + 1, hasTitle, columns: distinct(columns)}
+}
+
+/** Whether the first row is no title, but the header of rows that have too many cells, as after commas without quotes. */
+function isShortHeader([first = [], second = []]: readonly (readonly string[])[]): boolean {
+  const areNames = first.length > 1 && first.every((cell) => /^[\p{L}_]/u.test(cell))
+  // Years may be the names of columns.
+  return areNames && second.some((cell) => /^(?:\s+\S|(?!19\d\d|20\d\d)[\d[+-])/.test(cell))
 }
 
 /**

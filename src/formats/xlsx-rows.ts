@@ -26,7 +26,7 @@ export async function xlsxRows(
   entries: ReadonlyMap<string, ZipEntry>,
   {path, bytes}: Pick<RowSource, 'bytes'> & {readonly path: string},
   {names, sheet: wanted}: ReadingOptions,
-): Promise<Pick<RowSource, 'columns' | 'pieces'>> {
+): Promise<Pick<RowSource, 'columns' | 'hasTitle' | 'pieces'>> {
   const all = async (name: string, tag: string) => {
     const found: WorkbookElement[] = []
     for await (const some of xmlElementsOf(entries.get(name), tag)) for (const one of some) found.push(one)
@@ -68,7 +68,7 @@ export async function xlsxRows(
 
   const width = Math.max(...sheet.head.map(({cells}) => cells.length))
   const texts = sheet.head.map(({cells}) => Array.from({length: width}, (_, at) => String(cells[at] ?? '')))
-  const {rowsAbove, columns} = tableHeader(texts, width, {path, names})
+  const {rowsAbove, hasTitle, columns} = tableHeader(texts, width, {path, names})
   const headerPlace = sheet.head[rowsAbove - 1]?.place ?? 0
   const checked = (row: Row): Row =>
     row.cells.length <= width
@@ -79,7 +79,7 @@ export async function xlsxRows(
     for await (const rows of sheetRows(sheet.entry, workbook, onRead))
       yield rows.filter(({place}) => place > headerPlace).map(checked)
   }
-  return {columns, pieces: withoutTotal(pieces(), width)}
+  return {columns, hasTitle, pieces: withoutTotal(pieces(), width)}
 }
 
 /** The rows that are not empty. */

@@ -118,6 +118,31 @@ describe('into a space that exists', () => {
     expect([short.code, short.body.error?.message]).toEqual([2, expect.stringMatching(/has 1 rows, and .*v.npy has 2/)])
   })
 
+  test('vectors in JSON are not paired with other ids, nor taken from another list', async () => {
+    await writeFile(path('rows.csv'), 'sku,n\np,1\nq,2\nr,3\n')
+    const pair = async (ids: string, lists: (at: number) => object, field = '') => {
+      await writeFile(path('keyed.jsonl'), [...ids].map((id, at) => JSON.stringify({id, ...lists(at)})).join('\n'))
+      const flags = ['--into', 'shop/items', '--map', 'id=sku', '--vectors', `${field}${path('keyed.jsonl')}`]
+      const {error} = (await importing(path('rows.csv'), ...flags)).body
+      return error?.message ?? Object((await documentsOf('items', ['r']))[0]).v
+    }
+    const withSpan = (at: number) => ({span: [0, 9], embedding: [at, 1]})
+    expect(await pair('prq', withSpan)).toMatch(/^row 2 has the id q in .*, but r in /)
+    expect(await pair('qrs', withSpan)).toMatch(/^row 1 has the id p in .*, but q in /)
+    expect(await pair('pqr', withSpan)).toEqual([2, 1])
+    expect(await pair('123', (at) => ({embedding: [0, 9], v: [at, 2]}), 'v=')).toEqual([2, 2])
+    expect(await pair('pqr', () => ({a: [1, 2], b: [3, 4]}))).toMatch(/several lists of numbers: a, b$/)
+  })
+
+  test('a title and a code that is stored as a number are reported, once', async () => {
+    await writeFile(path('codes.csv'), 'Stock\nid,n,v\nc1,1,[1 2]\nc2,007,[1 2]\nc3,008,[1 2]\n')
+    const {code, stderr} = await runCli(words(path('codes.csv'), '--into', 'shop/items'))
+    expect([code, stderr.match(/the title above the header|line \d: n \d+: it looks like a code/g)]).toEqual([
+      0,
+      ['the title above the header', 'line 4: n 007: it looks like a code'],
+    ])
+  })
+
   test('a document that only the server can judge is refused alone', async () => {
     const documents = Array.from({length: 40}, (_, at) => ({_id: `m${at}`, n: at, ...(at === 17 ? {} : {v: [at, 1]})}))
     await writeFile(path('m.jsonl'), documents.map((document) => JSON.stringify(document)).join('\n'))

@@ -38,6 +38,11 @@ export class DocumentsProgress implements ImportWatcher {
     notify(this.translate(sentence`further refused rows are only counted; all are in ${`${file}.rejected.jsonl`}`))
   }
 
+  onDoubt(cell: RowFault, file: string, hasLines: boolean): void {
+    this.end()
+    notify(this.translate(sentence`warning: ${refusedText(cell, file, hasLines)}; later rows may have more of these`))
+  }
+
   onWait(reason: string): void {
     if (this.#waits === reason) return
     this.#waits = reason

@@ -69,6 +69,12 @@ async function imported(name: string, content: string | Uint8Array, {map = {}, f
 
 const documentsOf = async (...of: Parameters<typeof imported>) => (await imported(...of)).documents
 
+test('a header is no title if vectors without quotes make the rows wider', async () => {
+  await expect(imported('bare.csv', 'id,title,v\na,Lamp,[0.1, 0.2]\nb,Chair,[0.2, 0.3]\n')).rejects.toThrow(
+    'it has 4 cells, and the header has 3',
+  )
+})
+
 test('a vector that is refused as a whole is named by its field', async () => {
   const fields = [{name: 'v', type: 'vector', dimension: 2}]
   expect((await imported('elements.csv', '_id,v0,v1\na,1,\n', {fields})).faultyFields).toEqual(['v'])
@@ -116,6 +122,7 @@ describe('the same documents', () => {
     ['tuples.csv', csv('(1.0, 2.0)', '(3.0, 4.0)')],
     ['scalars.csv', csv('[np.float32(1.0), np.float32(2.0)]', '[np.float32(3.0), np.float32(4.0)]')],
     ['arrays.csv', csv('array([1., 2.], dtype=float32)', '[[3.\n 4.]]')],
+    ['spaced.csv', csv('1,0 2,0', '[3,00, 4,00]')],
     ['postgres.tsv', csv('{1,2}', '{3,4}')],
     ['labels.csv', ',text,n,v\na,x y,1.5,[1 2]\nb,z,,[3 4]\n'],
     ['filtered.csv', ',id,text,n,v\n4,a,x y,1.5,[1 2]\n9,b,z,,[3 4]\n'],
@@ -142,6 +149,8 @@ const answer = (embedding: unknown) => ({
   ],
 })
 
+const tooWide = 'it has 3 cells, and the header has 2'
+
 test.each<[string, string, readonly unknown[], Flags?]>([
   ['wide.csv', 'id,0,1\na,0.5,2\n', [{_id: 'a', vector: [0.5, 2]}]],
   ['savetxt.txt', '5.0e-01 2.0e+00\n1.0e+00 3.0e+00\n', [{vector: [0.5, 2]}, {vector: [1, 3]}]],
@@ -155,6 +164,10 @@ test.each<[string, string, readonly unknown[], Flags?]>([
       {_id: 'c', text: 'd'},
     ],
   ],
+  ['comma.csv', 'Sales, by year\nname,2023,2024\na,1,2\n', [{name: 'a', f_2023: 1, f_2024: 2}]],
+  ['prose.csv', 'id,text\na,b, c\nd,e f\ng,h, i\nj,k, l\n', [tooWide, {_id: 'd', text: 'e f'}, tooWide, tooWide]],
+  ['joined.csv', 'id,text\na,b\nid,text\n', [{_id: 'a', text: 'b'}, 'it repeats the header']],
+  ['gap.csv', 'text\na b\n""\n\nc\n', [{text: 'a b'}, {text: ''}, {text: 'c'}]],
   ['numbers.csv', ',text\n0,a\n1,b\n', [{text: 'a'}, {text: 'b'}]],
   [
     'index.csv',

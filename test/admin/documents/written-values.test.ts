@@ -1,5 +1,6 @@
 /** Numbers and dates as people write them, and what a file has to say about them. */
 import {describe, expect, test} from 'vitest'
+import {doubtsAbout} from '../../../src/admin/topics/documents/cell-doubts.js'
 import {cellReader, idOfCell} from '../../../src/admin/topics/documents/cell-value.js'
 import {conventionsOf, type WrittenCell} from '../../../src/admin/topics/documents/conventions.js'
 import {CellFault} from '../../../src/admin/topics/documents/document-schema.js'
@@ -146,3 +147,24 @@ function readerOf(type: keyof typeof FieldType) {
   const indexes = {isIndexed: false, hasTextIndex: false, hasOwnIndex: false}
   return cellReader({name: 'x', type: FieldType[type], dimension: 2, ...indexes}, {decimal: '.', dates: null})
 }
+
+test('a number that is too large for seconds since 1970 is read as milliseconds', () => {
+  expect(['76204800000', '-63158400000'].map((text) => writtenDate(text, null))).toEqual([
+    '1972-06-01T00:00:00Z',
+    '1968-01-01T00:00:00Z',
+  ])
+})
+
+test.each<[keyof typeof FieldType, unknown[], string | null]>([
+  ['double', ['$5', '6', 7, '$0.50'], null],
+  ['double', ['5', '$5', '¥500'], 'another currency than $5'],
+  ['long', ['1', '007'], 'a code'],
+  ['long', ['+4915112345'], 'a code'],
+  ['date', [1_704_153_600, '2024-01-01', '20240401', 86_400], null],
+  ['date', [1_704_153_600_000, 76_204_800_000, 5_097_600_000], 'another unit of time than 1704153600000'],
+  ['string', ['$5', '¥5', '007'], null],
+])('of the cells of a field of the type %s, %j, only the last may be in doubt: %s', (type, cells, reason) => {
+  const doubt = doubtsAbout(FieldType[type])
+  const found = cells.map((cell) => doubt?.(cell)?.toString() ?? null)
+  expect(found).toEqual([...cells.slice(1).fill(null), reason && expect.stringContaining(reason)])
+})

@@ -114,7 +114,7 @@ function mostly(cells: readonly unknown[], is: (cell: unknown) => boolean): bool
 }
 
 /** A postal code with leading zeros, a telephone number, an article such as 12E3, an address such as 192.168.100.200. */
-function isCode(cell: unknown): boolean {
+export function isCode(cell: unknown): boolean {
   return typeof cell === 'string' && /^\s*(?:[-+]?0\d|\+\d[\d ]{5,}$|\d+[eE]\d+$|(?:[12]\d\d\.){3}[12]\d\d$)/.test(cell)
 }
 

@@ -23,7 +23,7 @@ export interface WrittenCell {
   readonly type: FieldType
 }
 
-const numberTypes: readonly FieldType[] = [FieldType.int, FieldType.long, FieldType.float, FieldType.double]
+export const numberTypes: readonly FieldType[] = [FieldType.int, FieldType.long, FieldType.float, FieldType.double]
 const integerTypes: readonly FieldType[] = [FieldType.int, FieldType.long]
 
 /** `wanted` are the operator's own decisions. `usesSemicolons` is a sign of decimal commas. Errors: USAGE. */

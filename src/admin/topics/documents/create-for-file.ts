@@ -20,7 +20,7 @@ import {
   spaceForVearch,
 } from './space-proposal.js'
 import {spaceForChunks} from './text/text-files.js'
-import {checkLengths, firstVectors} from './vector-feed.js'
+import {checkPairing, firstVectors} from './vector-feed.js'
 
 const sampledVectors = 100
 
@@ -58,7 +58,7 @@ export async function creationFor(
   const isVearch = servers.some(({server}) => isObject(server) && productOfBuild(server.version)?.name === 'Vearch')
   const space = isVearch ? spaceForVearch(proposed) : proposed
   checkRows(file, {...into, fields: documentFields(space.fields, space.indexes), documents: 0}, options)
-  if (file.isFile) await session.onItsOwnTime(() => checkLengths(session.env, file.path, options))
+  if (file.isFile) await session.onItsOwnTime(() => checkPairing(session.env, file.path, options))
   const hasDb = await calls.get(dbPath(into.db)).then(() => true, tolerating('DB_NOT_EXIST', false))
   const requests = [...(hasDb ? [] : [createDb(into.db)]), createSpace(into, stringifyJson(space))]
   return {space, requests}
@@ -66,7 +66,7 @@ export async function creationFor(
 
 async function vectorSample({env}: Session, {vectors}: ImportOptions): Promise<ProposalInput['vectors']> {
   if (vectors === null) return null
-  const sample = await firstVectors(env, vectors.path, sampledVectors)
+  const sample = await firstVectors(env, vectors, sampledVectors)
   if (sample.length === 0) throw misuse(sentence`${vectors.path} has no rows`)
   return {field: vectors.field ?? 'vector', sample}
 }

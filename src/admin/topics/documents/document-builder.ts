@@ -5,6 +5,7 @@ import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellWord} from '../../../entity/shell-word.js'
 import {misuse} from '../../../errors/coded-error.js'
 import type {Row} from '../../../formats/row-source.js'
+import {doubtsAbout} from './cell-doubts.js'
 import {type CellReader, cellReader, elementIn, idOfCell, NarrowField} from './cell-value.js'
 import {type ColumnMatch, matchColumns, withPaths} from './column-match.js'
 import {conventionsOf, type WrittenCell} from './conventions.js'
@@ -42,15 +43,25 @@ export type DocumentBuilder = (
 
 type Placement =
   | {readonly type: 'id' | 'skip' | 'unknown'}
-  | {readonly type: 'value'; readonly key: string; readonly read: CellReader; readonly choosesRange: boolean}
+  | {
+      readonly type: 'value'
+      readonly key: string
+      readonly read: CellReader
+      readonly choosesRange: boolean
+      doubt: ReturnType<typeof doubtsAbout>
+    }
   | {readonly type: 'element'; readonly elements: (number | null)[]; readonly index: number}
 
-/** Errors: USAGE if the columns and the fields do not fit together, or if the file can be read in two ways. */
+/**
+ * `onDoubt` gets the first cell of each column that is stored, but perhaps not as it was meant. Errors: USAGE if the columns and
+ * the fields do not fit together, or if the file can be read in two ways.
+ */
 export function builderFor(
   file: OpenedFile,
   schema: DocumentSchema,
   options: ImportOptions,
   writeVector: VectorWriter = vectorArray,
+  onDoubt: (doubt: RowFault) => void = () => {},
 ): DocumentBuilder {
   const paths = withPaths(file.source, options.map)
   let columns = paths.columns()
@@ -72,7 +83,8 @@ export function builderFor(
     const {field} = use
     if (use.type === 'field') {
       const read = cellReader(field, conventions, writeVector, !paths.hasValues(column))
-      return {type: 'value', key: JSON.stringify(field.name), read, choosesRange: field.name === schema.ranges?.field}
+      const choosesRange = field.name === schema.ranges?.field
+      return {type: 'value', key: JSON.stringify(field.name), read, choosesRange, doubt: doubtsAbout(field.type)}
     }
     const elements = elementsByField.get(field) ?? new Array<number | null>(field.dimension).fill(null)
     elementsByField.set(field, elements)
@@ -103,6 +115,10 @@ export function builderFor(
           text += `,${placement.key}:${json}`
           fields += placement.key
           if (placement.choosesRange) date = parseJson(json)
+          const reason = placement.doubt?.(cell) ?? null
+          if (reason === null) continue
+          placement.doubt = null
+          onDoubt({place, field: columns[at] ?? null, value: cell, reason})
         } else if (placement.type === 'element') {
           placement.elements[placement.index] = elementIn(cell, conventions.decimal)
         } else if (placement.type === 'id') {

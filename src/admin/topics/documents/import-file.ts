@@ -28,7 +28,7 @@ import type {DocumentEmbedding} from './text/document-embedding.js'
 import {transferStatePath} from './transfer-state.js'
 import {UpsertCalls} from './upsert-calls.js'
 import {UpsertWindow} from './upsert-window.js'
-import {checkLengths, firstVectors, openVectorFeed, type VectorFeed} from './vector-feed.js'
+import {checkPairing, firstVectors, openVectorFeed, type VectorFeed} from './vector-feed.js'
 import {asArray, vectorArray, vectorBase64} from './vector-writer.js'
 
 export interface ImportProgress extends Pick<ImportRow, 'file' | 'rows' | 'refused'> {
@@ -39,6 +39,7 @@ export interface ImportProgress extends Pick<ImportRow, 'file' | 'rows' | 'refus
 export interface ImportWatcher {
   onProgress(progress: ImportProgress): void
   onRefused(row: RefusedRow, file: string, hasLines: boolean): void
+  onDoubt(cell: RowFault, file: string, hasLines: boolean): void
   onWait(reason: string): void
 }
 
@@ -70,8 +71,11 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   const {db, space} = schema
   const {path, isFile} = file
   const startedAtMs = env.clock.nowMs()
-  const build = builderFor(file, schema, options, (await takeBase64(session, routers)) ? vectorBase64 : vectorArray)
-  if (isFile) await checkLengths(env, path, options)
+  const writeVector = (await takeBase64(session, routers)) ? vectorBase64 : vectorArray
+  const build = builderFor(file, schema, options, writeVector, (cell) =>
+    watcher.onDoubt(cell, path, file.source.hasLines),
+  )
+  if (isFile) await checkPairing(env, path, options)
 
   const statePath = isFile ? await statePathOf(session, job) : null
   const mayBegin = !options.resume || !isFirst || schema.documents === 0
@@ -86,7 +90,7 @@ export async function importFile(session: Session, job: FileImport): Promise<Imp
   const onWait = (reason: string) => watcher.onWait(reason)
   const calls = await UpsertCalls.open(session, {db, space, routers, window, onWait})
   const upserts = new OrderedUpserts({upsert: (round) => job.embedding?.upsert(round, calls) ?? calls.upsert(round)})
-  const vectors = options.vectors === null ? null : await openVectorFeed(env, options.vectors.path)
+  const vectors = options.vectors === null ? null : await openVectorFeed(env, options.vectors)
   // The ids of documents without one must be the same after kill -9.
   await ledger.save()
   try {
@@ -120,7 +124,7 @@ export async function previewFile(
 ) {
   const build = builderFor(file, schema, options)
   const rows = file.head.slice(0, options.rowsMax ?? undefined)
-  const vectors = options.vectors === null ? [] : await firstVectors(env, options.vectors.path, rows.length)
+  const vectors = options.vectors === null ? [] : await firstVectors(env, options.vectors, rows.length)
   const built = rows.map((row, at) => build(row, rowId(options, at) ?? '', vectors[at] ?? null))
   return {
     documents: built.filter((each) => 'json' in each).map(({json}) => parseJson(json)),

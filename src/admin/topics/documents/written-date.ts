@@ -46,7 +46,7 @@ export function orderIn(text: string): DateOrder | 'either' | null {
 /** Returns the date as RFC 3339 in UTC; null if it is not a date. */
 export function writtenDate(written: string, order: DateOrder | null): string | null {
   const text = written.trim()
-  if (/^-?\d{9,19}$/.test(text)) return sinceEpoch(text)
+  if (/^-?\d{9,19}$/.test(text)) return renderDate(BigInt(text) * epochUnit(text))
   const nanos = parseDate(text)
   // A server takes the name of any zone for UTC.
   if (nanos !== null) return /:\d\d(?:[.,]\d+)? (?!UTC|GMT)[A-Z]{3,4}\b/.test(text) ? null : renderDate(nanos)
@@ -61,12 +61,13 @@ export function writtenDate(written: string, order: DateOrder | null): string | 
   return order === 'dmy' ? dateOf(parts, second, first) : dateOf(parts, first, second)
 }
 
-/** Seconds, or what only milliseconds, microseconds or nanoseconds can be: 1e11 seconds are in the year 5138. */
-function sinceEpoch(digits: string): string {
+/**
+ * The nanoseconds in the unit of a time since 1970. That is seconds, unless the number is too large for them: 1e10 seconds
+ * are in the year 2286, which no field holds.
+ */
+export function epochUnit(digits: string): bigint {
   const length = digits.replace('-', '').length
-  if (length <= 11) return renderDate(BigInt(digits) * 1_000_000_000n)
-  if (length <= 14) return renderDate(BigInt(digits) * 1_000_000n)
-  return renderDate(BigInt(digits) * (length <= 17 ? 1_000n : 1n))
+  return length <= 10 ? 1_000_000_000n : length <= 14 ? 1_000_000n : length <= 17 ? 1_000n : 1n
 }
 
 /** The name may be abbreviated, but "Decks" is no month. */

@@ -21,8 +21,10 @@ export function writtenVector(text: string): readonly unknown[] {
     .replace(/^\s*(?:\[\[([\s\S]*)\]\]|\[([\s\S]*)\]|\(([\s\S]*?),?\)|\{([\s\S]*)\})\s*$/, '$1$2$3$4')
     .trim()
   if (elements === '') return []
-  // Between semicolons, a comma is the decimal sign.
-  const parts = (elements.includes(';') ? elements.replaceAll(',', '.') : elements).split(/\s*[,;\s]\s*/)
+  // Between semicolons, and in numbers with spaces between them, a comma is the decimal sign.
+  const isSpaced = /\d,\d+,?[ \t]+[-+]?\d+,\d/.test(elements) && !/\.|,\d+,\d/.test(elements)
+  const commas = elements.includes(';') ? /,/g : isSpaced ? /,(?=\d)/g : null
+  const parts = (commas === null ? elements : elements.replace(commas, '.')).split(/\s*[,;\s]\s*/)
   return parts.map((part) => (number.test(part) ? Number(part) : part || null))
 }
 
