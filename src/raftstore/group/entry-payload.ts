@@ -13,17 +13,9 @@ import {decodeMembership, encodeMembership} from '../transport/wire-message.js'
 const membershipMark = 0
 
 export function encodeEntry(entry: Entry): LogEntry {
-  const {index, term} = entry
-  switch (entry.kind) {
-    case 'empty':
-      return {index, term, payload: new Uint8Array(0)}
-    case 'command':
-      return {index, term, payload: entry.payload}
-    case 'membership': {
-      const text = encodeJson(encodeMembership(entry.membership))
-      return {index, term, payload: Uint8Array.of(membershipMark, ...text)}
-    }
-  }
+  if (entry.kind !== 'membership') return commandOf(entry)
+  const text = encodeJson(encodeMembership(entry.membership))
+  return {index: entry.index, term: entry.term, payload: Uint8Array.of(membershipMark, ...text)}
 }
 
 /** Throws DATA_CORRUPT. */
