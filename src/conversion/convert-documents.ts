@@ -5,7 +5,6 @@
  *
  * Nothing here is durable, and nothing outside the scratch directory is changed.
  */
-import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
 import {isDeepStrictEqual} from 'node:util'
 import type {OpenReplicaEngine, Projection, ReplicaEngine} from '../engine/engine.js'
@@ -95,12 +94,8 @@ function isSameDocument(old: StoredDocument, converted: StoredDocument | undefin
   return (
     old.docid === converted?.docid &&
     Object.entries(old.fields).every(([name, value]) => isDeepStrictEqual(value, converted.fields[name])) &&
-    Object.entries(old.vectors).every(([name, vector]) => bytesOf(vector).equals(bytesOf(converted.vectors[name])))
+    Object.entries(old.vectors).every(([name, vector]) => isDeepStrictEqual(vector, converted.vectors[name]))
   )
-}
-
-function bytesOf(vector: Float32Array = new Float32Array()): Buffer {
-  return Buffer.from(vector.buffer, vector.byteOffset, vector.byteLength)
 }
 
 class SeenDocids {
