@@ -3,14 +3,12 @@ export type SearchedBy = 'index' | 'scan' | 'index and scan'
 
 /** An engine notes here how it searches a field. */
 export class SearchNotes {
-  #isByIndex = false
   #isScan = false
-  /** The most candidates among which the index chose the hits; null if the engine does not say. */
+  /** The most candidates among which the index chose the hits; null if no index was used. */
   candidates: number | null = null
 
-  indexed(candidates: number | null): void {
-    this.#isByIndex = true
-    if (candidates !== null) this.candidates = Math.max(this.candidates ?? 0, candidates)
+  indexed(candidates: number): void {
+    this.candidates = Math.max(this.candidates ?? 0, candidates)
   }
 
   /** All documents that pass the filter were compared. */
@@ -19,6 +17,6 @@ export class SearchNotes {
   }
 
   get by(): SearchedBy {
-    return this.#isByIndex ? (this.#isScan ? 'index and scan' : 'index') : 'scan'
+    return this.candidates === null ? 'scan' : this.#isScan ? 'index and scan' : 'index'
   }
 }

@@ -1,4 +1,5 @@
 import type {AnalyserName} from '../../entity/field.js'
+import {doubled} from '../columns/dictionary.js'
 import type {TaskPause} from '../runtime/runtime.js'
 import {InvertedTexts} from './inverted-texts.js'
 import {liveLength, livePostings} from './live-counts.js'
@@ -13,7 +14,7 @@ const charactersBetweenPauses = 16_384
  */
 export class TailTexts {
   readonly #inverted: InvertedTexts
-  #lengths = new Uint32Array(256)
+  #lengths: Uint32Array = new Uint32Array(256)
   #rows = 0
 
   constructor(
@@ -59,11 +60,7 @@ export class TailTexts {
   }
 
   #indexSome(rows: number): void {
-    if (this.#lengths.length < rows) {
-      const larger = new Uint32Array(2 * rows)
-      larger.set(this.#lengths)
-      this.#lengths = larger
-    }
+    while (this.#lengths.length < rows) this.#lengths = doubled(this.#lengths)
     for (let characters = 0; this.#rows < rows && characters < charactersBetweenPauses; this.#rows++) {
       const text = this.textOf(this.#rows) ?? ''
       this.#lengths[this.#rows] = this.#inverted.add(this.#rows, text)
