@@ -1,7 +1,6 @@
 /** `health --summary`: a summary of the cluster. A field is null if its source could not be asked. */
 
-import type {ServedBy} from '../../entity/request-record.js'
-import {type Health, healthOf} from '../diagnosis/health/health.js'
+import {healthOf} from '../diagnosis/health/health.js'
 import {mutesIn} from '../diagnosis/mutes.js'
 import type {Session} from '../session/session.js'
 import type {ClusterSnapshot} from '../snapshot/cluster-snapshot.js'
@@ -9,36 +8,9 @@ import {collectSnapshot} from '../snapshot/collect-snapshot.js'
 import {docsOf} from '../snapshot/observed-partition.js'
 import {routerFaults} from '../snapshot/states/conditions.js'
 import {absenceOf} from '../snapshot/states/node-state.js'
-import {knownRouterFigures, type RateFigures, type RouterFigures, rateFigures} from './requests/rate-figures.js'
+import {knownRouterFigures, type RouterFigures, rateFigures} from './requests/rate-figures.js'
 
-export interface StatusCard {
-  readonly cluster: string
-  readonly place: string
-  readonly revision: number
-  readonly takenAt: string
-  readonly health: Health
-  readonly masters: {readonly answering: number; readonly asked: number; readonly announced: number}
-  readonly store: {readonly backend: string; readonly version: string; readonly dbBytes: number} | null
-  /** `failed` includes servers that do not answer although their lease is valid. */
-  readonly servers: {
-    readonly alive: number
-    readonly failed: number
-    /** Those among the failed that accept connections, and are busy or frozen. */
-    readonly stuck: number
-  }
-  /** Those that answer, or were not asked. */
-  readonly routers: number
-  readonly dbs: number
-  readonly spaces: number
-  readonly partitions: number
-  /** The documents of the partitions whose servers answered. */
-  readonly docs: number | null
-  readonly locks: number
-  readonly mutes: number
-  readonly unreadableRecords: number
-  /** The last minute of each router and partition server that told about it. */
-  readonly requests: readonly (ServedBy & RateFigures)[]
-}
+export type StatusCard = Readonly<ReturnType<typeof statusCard>>
 
 export async function readStatusCard(session: Session): Promise<StatusCard> {
   return statusCard(
@@ -47,7 +19,7 @@ export async function readStatusCard(session: Session): Promise<StatusCard> {
 }
 
 /** The routers are not part of a snapshot. */
-export function statusCard(snapshot: ClusterSnapshot, routers: readonly RouterFigures[] = []): StatusCard {
+export function statusCard(snapshot: ClusterSnapshot, routers: readonly RouterFigures[] = []) {
   const {metadata, masters, store, partitions} = snapshot
   const health = healthOf(snapshot)
   const {up, leased, ...others} = health.nodes
@@ -69,17 +41,22 @@ export function statusCard(snapshot: ClusterSnapshot, routers: readonly RouterFi
       : null,
     servers: {
       alive: up + leased,
+      /** Includes servers that do not answer although their lease is valid. */
       failed: Object.values(others).reduce((sum, count) => sum + count, 0),
+      /** Those among the failed that accept connections, and are busy or frozen. */
       stuck: asked.filter((node) => absenceOf(node, snapshot) === 'stuck').length,
     },
+    /** Those that answer, or were not asked. */
     routers: snapshot.routers.size - routerFaults(snapshot).length,
     dbs: metadata.dbs.size,
     spaces: metadata.spaces.size,
     partitions: partitions.size,
+    /** The documents of the partitions whose servers answered. */
     docs: knownDocs.length === 0 ? null : knownDocs.reduce((sum, docs) => sum + docs, 0),
     locks: metadata.locks.length,
     mutes: mutesIn(snapshot).length,
     unreadableRecords: metadata.broken.size,
+    /** The last minute of each router and partition server that told about it. */
     requests: [
       ...routers.map(({address, ...figures}) => ({role: 'router' as const, node: address, ...figures})),
       ...[...snapshot.nodes].map(([id, answer]) => ({
