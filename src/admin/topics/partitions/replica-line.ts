@@ -3,7 +3,7 @@
  * of it, and the verdict that follows.
  */
 
-import type {NodeId, PartitionId} from '../../../entity/ids.js'
+import type {NodeId} from '../../../entity/ids.js'
 import type {ClusterSnapshot} from '../../snapshot/cluster-snapshot.js'
 import {
   docsOf,
@@ -40,29 +40,9 @@ export type ReplicaVerdict =
   | 'stalled'
   | 'unknown'
 
-export interface ReplicaLine {
-  readonly partition: PartitionId
-  readonly node: NodeId
-  readonly spaceRecord: boolean
-  /** Null if the partition has no readable record. */
-  readonly partitionRecord: boolean | null
-  /** Null if no leader answered. */
-  readonly raft: 'leader' | 'follower' | 'none' | null
-  readonly raftState: string | null
-  /** Null if neither the server nor its disk could be read. */
-  readonly bytes: number | null
-  readonly docs: number | null
-  readonly maxDocid: number | null
-  readonly match: number | null
-  readonly lag: number | null
-  readonly applied: number | null
-  /** The last time that the leader heard from the replica, in ISO 8601; null if unknown. */
-  readonly lastActive: string | null
-  readonly index: Readonly<Record<string, string>>
-  readonly path: string | null
-  readonly error: string | null
-  readonly verdict: ReplicaVerdict
-}
+export type ReplicaLine = Readonly<ReturnType<typeof replicaLine>>
+
+type RaftRole = 'leader' | 'follower' | 'none'
 
 export function replicaLines(observed: ObservedPartition, snapshot: ClusterSnapshot): ReplicaLine[] {
   return [...observed.replicas.values()]
@@ -73,7 +53,7 @@ export function replicaLines(observed: ObservedPartition, snapshot: ClusterSnaps
 /** More than a few batches of writes. */
 const lackedDocsMax = 5_000
 
-function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snapshot: ClusterSnapshot): ReplicaLine {
+function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snapshot: ClusterSnapshot) {
   const {raft} = observed
   const {node, info, onDisk} = replica
   const progress = raft?.status.Replicas?.[String(node)]
@@ -82,22 +62,26 @@ function replicaLine(observed: ObservedPartition, replica: ObservedReplica, snap
   const partitionRecord = observed.record === null ? null : (observed.record.value.replicas ?? []).includes(node)
   const role = roleOf(raft, node)
   const lag = lags(observed).find((one) => one.node === node)?.lag ?? null
-  const found = verdictOf(replica, {spaceRecord, partitionRecord, raft: role}, snapshot)
+  const found = verdictOf(replica, {spaceRecord, partitionRecord, role}, snapshot)
   const verdict = found === 'doomed' && observed.change?.add === node ? 'behind' : found
   const isBehind = (lag ?? 0) > 0 && (docsOf(observed) ?? 0) - (info?.doc_num ?? 0) > lackedDocsMax
   return {
     partition: observed.id,
     node,
     spaceRecord,
+    /** Null if the partition has no readable record. */
     partitionRecord,
+    /** Null if no leader answered. */
     raft: role,
     raftState: info?.raft_status?.State ?? null,
+    /** Null if neither the server nor its disk could be read. */
     bytes: info?.size ?? onDisk?.dataBytes ?? null,
     docs: info?.doc_num ?? null,
     maxDocid: info?.max_docid ?? null,
     match,
     lag,
     applied: info?.raft_status === undefined ? null : Number(info.raft_status.Applied),
+    /** The last time that the leader heard from the replica, in ISO 8601; null if unknown. */
     lastActive: lastActiveOf(progress?.LastActive),
     index: info === null ? {} : indexStatesOf(observed, info),
     path: info?.path ?? onDisk?.path ?? null,
@@ -112,7 +96,7 @@ function lastActiveOf(nanoseconds: unknown): string | null {
   return ms > 0 ? new Date(ms).toISOString() : null
 }
 
-function roleOf(raft: ObservedRaft | null, node: NodeId): ReplicaLine['raft'] {
+function roleOf(raft: ObservedRaft | null, node: NodeId): RaftRole | null {
   if (raft?.leader === node) return 'leader'
   if (raft === null || raft.members.length === 0) return null
   return raft.members.includes(node) ? 'follower' : 'none'
@@ -120,7 +104,7 @@ function roleOf(raft: ObservedRaft | null, node: NodeId): ReplicaLine['raft'] {
 
 function verdictOf(
   replica: ObservedReplica,
-  {spaceRecord, partitionRecord, raft: role}: Pick<ReplicaLine, 'spaceRecord' | 'partitionRecord' | 'raft'>,
+  {spaceRecord, partitionRecord, role}: {spaceRecord: boolean; partitionRecord: boolean | null; role: RaftRole | null},
   snapshot: ClusterSnapshot,
 ): ReplicaVerdict {
   const {node, info, onDisk, inServerRecord} = replica
