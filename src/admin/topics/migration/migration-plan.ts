@@ -17,10 +17,10 @@ import {notFound, refused} from '../../../errors/coded-error.js'
 import type {Objection} from '../../session/changes/proposal.js'
 import {isVearch} from '../../session/product/product.js'
 import type {Metadata, StoredRecord} from '../../session/records/metadata.js'
-import {type MasterRequest, spacePath} from '../entities/master-request.js'
+import type {MasterRequest} from '../entities/master-request.js'
 import {addRange, dropRange} from '../entities/partition-requests.js'
 import {createAlias, createDb, createSpace, deleteNamed, deleteSpace, setSpaceConfig} from '../entities/requests.js'
-import {dropIndex} from '../entities/schema-requests.js'
+import {addIndex, dropIndex} from '../entities/schema-requests.js'
 import type {SpaceDefinition} from '../entities/space-definition.js'
 import {type SpaceName, type SpaceRow, spaceNamed, spaceRows} from '../entities/space-row.js'
 import type {MigrationState} from './migration-state.js'
@@ -196,10 +196,7 @@ function newIndexes({fields, indexes = []}: SpaceDefinition, present: SpaceRow):
       subject(index) === subject(old) ? meaning(index) !== meaning(old) : index.name === old.name,
     )
   const kept = had.filter((old) => !isInTheWay(old)).map(subject)
-  const add = (index: IndexSpec): MasterRequest => {
-    const [step, path] = [`add index ${index.name} to ${db}/${space}`, `${spacePath(db, space)}/indexes`]
-    return {action: 'migrate', step, method: 'POST', path, body: {indexes: [index]}}
-  }
+  const add = (index: IndexSpec) => ({...addIndex(present, index), step: `add index ${index.name} to ${db}/${space}`})
   const missing = wanted.filter((index) => !kept.includes(subject(index)))
   return [...had.filter(isInTheWay).map(({name}) => dropIndex(present, name)), ...missing.map(add)]
 }
