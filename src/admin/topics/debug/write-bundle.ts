@@ -3,23 +3,14 @@ import {text as wholeText} from 'node:stream/consumers'
 import type {NodeId} from '../../../entity/ids.js'
 import {writePrivately} from '../../../env/files/private-file.js'
 import {refused} from '../../../errors/coded-error.js'
-import {type HealthWord, healthOf} from '../../diagnosis/health/health.js'
+import {healthOf} from '../../diagnosis/health/health.js'
 import type {Session} from '../../session/session.js'
 import {bundleLines} from '../../snapshot/bundle/bundle.js'
 import type {Redaction} from '../../snapshot/bundle/redaction.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
 import {collectLogs} from './bundle-logs.js'
 
-export interface WrittenBundle {
-  readonly file: string
-  readonly bytes: number
-  readonly revision: number
-  readonly health: HealthWord
-  /** The number of asked servers that answered. */
-  readonly nodesHeard: number
-  readonly nodesAsked: number
-  readonly logLines: number
-}
+export type WrittenBundle = Readonly<Awaited<ReturnType<typeof writeBundle>>>
 
 export interface BundleOptions {
   /** Null: a file in the working directory, with the time in its name. */
@@ -36,10 +27,7 @@ export interface BundleOptions {
  * Takes a cluster snapshot and writes it into a bundle. The records are read a second time, at the revision of the
  * snapshot or a later one; all other answers are those of the snapshot. Errors: GUARD_FAILED.
  */
-export async function writeBundle(
-  session: Session,
-  {path, sizeMax, isAsked, logsForMs, redaction}: BundleOptions,
-): Promise<WrittenBundle> {
+export async function writeBundle(session: Session, {path, sizeMax, isAsked, logsForMs, redaction}: BundleOptions) {
   const [snapshot, logs] = await Promise.all([
     collectSnapshot(session, {isAsked, isPatient: true}),
     logsForMs === null ? null : collectLogs(session, {sinceMs: session.env.clock.wallMs() - logsForMs, isAsked}),
@@ -63,6 +51,7 @@ export async function writeBundle(
     bytes,
     revision: metadata.revision,
     health: healthOf(snapshot).word,
+    /** The number of asked servers that answered. */
     nodesHeard: answers.filter((answer) => answer.answered).length,
     nodesAsked: answers.length,
     logLines: (logs ?? []).reduce((sum, [, answer]) => sum + (answer.told ? answer.value.length : 0), 0),
