@@ -194,9 +194,7 @@ export class Master {
     this.reconciler = new Reconciler(dependencies, [this.#session, this.#taskSession], removal)
     const cluster = config.global.name
     this.backups = new Backups(dependencies, options, tasks, cluster)
-    this.restores = new Restores(dependencies, options, {
-      ...{tasks, creation: this.creation, session: this.#taskSession, cluster},
-    })
+    this.restores = new Restores(dependencies, options, tasks, this.creation, this.#taskSession, cluster)
     const allowed = config.global.backup_endpoints ?? []
     this.backupScheduler = new BackupScheduler(
       {dependencies, env: options, backups: this.backups, contact: this.contact, cluster, allowed},

@@ -54,12 +54,10 @@ export class Restores {
   constructor(
     private readonly dependencies: Dependencies,
     private readonly env: Pick<Env, 'disk' | 'clock' | 'random'>,
-    private readonly parts: {
-      readonly tasks: BackupTasks
-      readonly creation: SpaceCreation
-      readonly session: MasterSession
-      readonly cluster: string
-    },
+    private readonly tasks: BackupTasks,
+    private readonly creation: SpaceCreation,
+    private readonly session: MasterSession,
+    private readonly cluster: string,
   ) {}
 
   /** Resolves when the backup is found and the name is free; the restore goes on after that. */
@@ -69,9 +67,8 @@ export class Restores {
     const present = await spaceOrNull(this.dependencies, db, spaceName, call)
     const state = present !== null && isBeingCreated(present.value) ? unfinished : 'already exists'
     if (present !== null) throw new CodedError('SPACE_EXIST', `db:[${db.name}] space:[${spaceName}] ${state}`)
-    const {tasks, creation, cluster} = this.parts
     const store = openObjectStore(request.storage, this.env)
-    const source = {cluster, db: db.name, space: spaceName, ...request.source}
+    const source = {cluster: this.cluster, db: db.name, space: spaceName, ...request.source}
     const {at, version} = request
     const {backup, run} =
       at === undefined
@@ -87,11 +84,11 @@ export class Restores {
       backup_id,
       source: recordKey({...source, version: version_id}),
     }
-    const task = await tasks.begin({kind: 'restore', ...subject, place: store.place}, call)
+    const task = await this.tasks.begin({kind: 'restore', ...subject, place: store.place}, call)
     task.run(async (own) => {
       const plan = planFor(backup.space, spaceName, request.replicaNum)
       task.plan(backup.partitions.length * plan.replica_num)
-      await creation.createPlanned(db.name, plan, this.#contentOf({backup, run, source}, request, task), own)
+      await this.creation.createPlanned(db.name, plan, this.#contentOf({backup, run, source}, request, task), own)
     })
     return {backup_id, version_id, log_until: laterWritesUntil(backup, unapplied)}
   }
@@ -100,7 +97,7 @@ export class Restores {
   async beginAll(dbName: string, request: RestoreRequest, call: Call): Promise<BegunRestores> {
     const {value: db} = await findDb(this.dependencies, dbName, call)
     const store = openObjectStore(request.storage, this.env)
-    const source = {cluster: this.parts.cluster, db: db.name, ...request.source}
+    const source = {cluster: this.cluster, db: db.name, ...request.source}
     const found = await backupNames(store, {...source, space: null})
     const spaces = new Set<string>()
     for (const name of found.filter(({version}) => request.version === undefined || version === request.version)) {
@@ -125,7 +122,7 @@ export class Restores {
     // One replica that cannot be restored ends the transfers of all others.
     const failed = new AbortController()
     return {
-      session: this.parts.session,
+      session: this.session,
       slots: backup.space.partitions.map(({partition_slot}) => partition_slot),
       createReplica: async (node, space, position, call) => {
         const partition = space.partitions[position]
