@@ -38,18 +38,13 @@ export async function requireWithinOwn(
   throw refusal(`role:[${role.name}] allows more than its own role:[${own.name}] for ${excess.join(', ')}`)
 }
 
-interface Deletion<T> {
-  readonly key: string
-  /** Throws if the requester may not delete this record. */
-  check(record: T): Promise<void>
-}
-
-/** Deletes the record of a user or a role, and returns whether there was one. */
+/** Deletes the record of a user or a role, and returns whether there was one. `check` throws if the requester may not. */
 export async function deleteWithinOwn<T>(
   {repository}: Dependencies,
+  key: string,
   requester: Requester,
+  check: (record: T) => Promise<void>,
   call: Call,
-  {key, check}: Deletion<T>,
 ): Promise<boolean> {
   const then = [{type: 'delete', key}] as const
   // Root does not read the record, so it can also delete a damaged one.

@@ -82,11 +82,9 @@ export class Roles {
   /** Deleting a built-in role has no effect and is no error, as in Vearch. */
   async delete(name: string, requester: Requester, call: Call): Promise<void> {
     if (builtInRoles.has(name)) return
-    const {repository} = this.dependencies
-    const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
-      key: repository.keys.role(name),
-      check: (role: Role) => this.#requireNoStronger(role, 'delete', requester, call),
-    })
+    const key = this.dependencies.repository.keys.role(name)
+    const check = (role: Role) => this.#requireNoStronger(role, 'delete', requester, call)
+    const isDeleted = await deleteWithinOwn(this.dependencies, key, requester, check, call)
     if (!isDeleted) throw new CodedError('ROLE_NOT_EXIST', `role:[${name}]`)
   }
 

@@ -120,11 +120,9 @@ export class Users {
 
   async delete(name: string, requester: Requester, call: Call): Promise<void> {
     if (isRoot(name)) throw paramError(`user ${rootUserName} can't be deleted`)
-    const {repository} = this.dependencies
-    const isDeleted = await deleteWithinOwn(this.dependencies, requester, call, {
-      key: repository.keys.user(name),
-      check: (user: User) => this.#requireNoStronger(user, 'delete', requester, call),
-    })
+    const key = this.dependencies.repository.keys.user(name)
+    const check = (user: User) => this.#requireNoStronger(user, 'delete', requester, call)
+    const isDeleted = await deleteWithinOwn(this.dependencies, key, requester, check, call)
     if (!isDeleted) throw new CodedError('USER_NOT_EXIST', `user:[${name}]`)
   }
 
