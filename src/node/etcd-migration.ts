@@ -66,7 +66,7 @@ export async function migrateToEtcd(env: Env, request: MigrationRequest): Promis
       throw thrown
     })
     signal.throwIfAborted()
-    const before = await replace(env, {source, copy, dataDir})
+    const before = await replace(env, source, copy, dataDir)
     return {master: master.name, records, etcd: dataDir, before}
   } finally {
     await embedded.stop()
@@ -157,14 +157,8 @@ async function* permanentRecords(store: MetaStore, signal: AbortSignal): AsyncGe
   }
 }
 
-interface Places {
-  readonly source: string
-  readonly copy: string
-  readonly dataDir: string
-}
-
 /** Returns the new place of the embedded metadata. */
-async function replace({disk, clock}: Env, {source, copy, dataDir}: Places): Promise<string> {
+async function replace({disk, clock}: Env, source: string, copy: string, dataDir: string): Promise<string> {
   const ending = `replaced-${clock.wallMs()}`
   // An earlier move that was interrupted between the two renames left this directory.
   if (await disk.exists(dataDir)) await disk.rename(dataDir, `${dataDir}.${ending}`)
