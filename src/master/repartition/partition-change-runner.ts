@@ -14,7 +14,13 @@ import type {Stored} from '../../meta/repository.js'
 import {type Call, type Dependencies, ownCall} from '../dependencies.js'
 import type {LeaderElectedTask} from '../tasks/leader-elected-task.js'
 import {RepeatedRounds} from '../tasks/repeated-rounds.js'
-import {type PartitionChangeSteps, type StepOutcome, staysFailed} from './partition-change-steps.js'
+import {
+  msAtStage,
+  type PartitionChangeSteps,
+  type StageTimes,
+  type StepOutcome,
+  staysFailed,
+} from './partition-change-steps.js'
 
 /** The time between two rounds while a change is under way, unless the metadata changes. */
 const paceMs = 500
@@ -29,7 +35,7 @@ export class PartitionChangeRunner {
   readonly rounds: RepeatedRounds<void>
   readonly #advancing = new Map<SpaceId, Promise<void>>()
   /** When the last step of each change succeeded. */
-  readonly #advanced = new Map<SpaceId, {readonly change: number; readonly atMs: number}>()
+  readonly #advanced: StageTimes = new Map()
   /** Why the last step of each change has failed. */
   readonly #delays = new Map<SpaceId, string>()
 
@@ -105,7 +111,7 @@ export class PartitionChangeRunner {
     const {id, name} = stored.value
     try {
       const next = await this.steps.take(stored, change, call())
-      this.#advanced.set(id, {change: change.id, atMs: clock.nowMs()})
+      this.#advanced.set(id, {stage: change.id, atMs: clock.nowMs()})
       this.#delays.delete(id)
       return next
     } catch (thrown) {
@@ -114,18 +120,9 @@ export class PartitionChangeRunner {
       if (this.#delays.get(id) !== error.message)
         log.warn('master.partitions.delayed', {space: name, id, change: change.id, error: error.message})
       this.#delays.set(id, error.message)
-      const isLost = staysFailed(error) || this.#isStuck(change, id)
+      const isLost = staysFailed(error) || msAtStage(this.#advanced, id, change.id, clock.nowMs()) > stuckMsMax
       return isLost && mayBeUndone(change) ? this.steps.undo(stored, change, error, call()) : null
     }
-  }
-
-  /** Whether no step of the change has succeeded for `stuckMsMax`. */
-  #isStuck(change: PartitionChange, id: SpaceId): boolean {
-    const now = this.dependencies.clock.nowMs()
-    const last = this.#advanced.get(id)
-    if (last?.change === change.id) return now - last.atMs > stuckMsMax
-    this.#advanced.set(id, {change: change.id, atMs: now})
-    return false
   }
 }
 

@@ -80,9 +80,9 @@ export type StepOutcome = Stored<Space> | null
 
 export class PartitionChangeSteps {
   /** When this master took the first step from the latest record of each space. */
-  readonly #begun = new Map<SpaceId, {readonly version: number; readonly atMs: number}>()
+  readonly #begun: StageTimes = new Map()
   /** Since when a new partition of the space has lacked its index while no build is running. */
-  readonly #unindexed = new Map<SpaceId, {readonly change: number; readonly atMs: number}>()
+  readonly #unindexed: StageTimes = new Map()
   #notedAtMs = Number.NEGATIVE_INFINITY
   /** The latest record that all old partitions of a space have applied, by its version. */
   readonly #told = new Map<SpaceId, number>()
@@ -168,10 +168,7 @@ export class PartitionChangeSteps {
       this.#unindexed.delete(id)
       return behind.length === 0
     }
-    const since = this.#unindexed.get(id)
-    if (since?.change === change) return clock.nowMs() - since.atMs > buildBeginsMs
-    this.#unindexed.set(id, {change, atMs: clock.nowMs()})
-    return false
+    return msAtStage(this.#unindexed, id, change, clock.nowMs()) > buildBeginsMs
   }
 
   async #copyLast(stored: Stored<Space>, change: PartitionChange, call: Call): Promise<StepOutcome> {
@@ -264,11 +261,7 @@ export class PartitionChangeSteps {
 
   /** The time since the first call for this version of the space's record on this master. */
   #msSince({id, version}: Space): number {
-    const atMs = this.dependencies.clock.nowMs()
-    const known = this.#begun.get(id)
-    if (known?.version === version) return atMs - known.atMs
-    this.#begun.set(id, {version, atMs})
-    return 0
+    return msAtStage(this.#begun, id, version, this.dependencies.clock.nowMs())
   }
 
   /** Sends the record to these partitions; resolves when their leaders have applied it and have the roles that it assigns. */
@@ -356,4 +349,15 @@ const lasting: readonly ErrorName[] = [
 
 export function staysFailed({errorName, retryable}: CodedError): boolean {
   return !retryable && lasting.includes(errorName)
+}
+
+/** Since when each space is at a stage, which is a version of its record or the id of a change. */
+export type StageTimes = Map<SpaceId, {readonly stage: number; readonly atMs: number}>
+
+/** How long the space has been at this stage. The first call for a stage begins its time. */
+export function msAtStage(times: StageTimes, space: SpaceId, stage: number, nowMs: number): number {
+  const known = times.get(space)
+  if (known?.stage === stage) return nowMs - known.atMs
+  times.set(space, {stage, atMs: nowMs})
+  return 0
 }
