@@ -16,7 +16,7 @@ import type {Space} from '../../entity/space.js'
 import type {Keys} from '../../meta/keys.js'
 import {fieldsIn, putRecord, type Stored, unchanged} from '../../meta/repository.js'
 import type {KeyValue, Operation} from '../../meta/store.js'
-import {amend, asRead, type ConditionalWrite, replacing} from '../amend.js'
+import {amend, asRead, type ConditionalWrite, deleting, replacing} from '../amend.js'
 import {type Call, type Dependencies, wallSeconds} from '../dependencies.js'
 import {callServer, onEach, type ReplicaPlace} from '../servers/partition-servers.js'
 import type {Claim} from '../session.js'
@@ -117,11 +117,8 @@ export class SpaceRemoval {
       if (current === null) return {transaction: null, result: []}
       const rest = withoutReplicas(current.value.pending, done)
       if (rest.length > 0 && done.length === 0) return {transaction: null, result: rest}
-      const then: Operation[] =
-        rest.length === 0
-          ? [{type: 'delete', key: current.key}]
-          : [putRecord(current.key, {...current.value, pending: rest})]
-      return {transaction: {compare: [unchanged(current)], then}, result: rest}
+      const change = rest.length === 0 ? deleting(current) : replacing(current, {...current.value, pending: rest})
+      return {...change, result: rest}
     })
     if (left.length > 0) log.info('master.space.removal.waits', {space: name, id, replicas: left})
   }
