@@ -6,7 +6,7 @@ import {liveValues} from '../completion/live-values.js'
 
 /** Follows the cluster that the next line would use, in the background. Switches when the context changes. */
 export class FollowedCluster {
-  #live: LiveCluster | null = null
+  live: LiveCluster | null = null
   #target = ''
 
   constructor(
@@ -18,29 +18,25 @@ export class FollowedCluster {
   follow(target: Target | null): void {
     const wanted = JSON.stringify(target)
     if (wanted === this.#target) return
-    void this.#live?.stop()
+    void this.live?.stop()
     this.#target = wanted
-    this.#live = null
+    this.live = null
     if (target === null || target.snapshot !== null) return
     // a background task must not ask for a password
     const live = new LiveCluster(new Connections(target, {...this.env, askPassword: null}), () => {
-      if (live === this.#live) this.onChange()
+      if (live === this.live) this.onChange()
     })
-    this.#live = live
+    this.live = live
     live.start()
-  }
-
-  get live(): LiveCluster | null {
-    return this.#live
   }
 
   /** Empty until the cluster has been read. */
   get values(): ValuesOf {
-    const view = this.#live?.view ?? null
-    return view === null ? () => [] : liveValues(view, this.#live?.state !== 'up')
+    const view = this.live?.view ?? null
+    return view === null ? () => [] : liveValues(view, this.live?.state !== 'up')
   }
 
   async stop(): Promise<void> {
-    await this.#live?.stop()
+    await this.live?.stop()
   }
 }

@@ -8,26 +8,22 @@ import {parse} from '../parameters/parse.js'
 
 export class SessionFlags {
   constructor(
-    private current: CarriedFlags,
+    public all: CarriedFlags,
     private readonly contexts: Contexts,
   ) {}
-
-  get all(): CarriedFlags {
-    return this.current
-  }
 
   /**
    * Switches this session to another context; '' is the current context of all sessions. Errors: NOT_FOUND, CONFIG_ERROR; then
    * nothing changes.
    */
   async use(context: string): Promise<void> {
-    const others = [...this.current].filter(([name]) => !isOfTarget(name))
+    const others = [...this.all].filter(([name]) => !isOfTarget(name))
     await this.#change(new Map(context === '' ? others : [...others, ['context', [`--context=${context}`]]]))
   }
 
   /** Sets a flag; an empty value removes it. Errors: USAGE; then nothing changes. */
   async set(name: string, value: string): Promise<void> {
-    const changed = new Map(this.current)
+    const changed = new Map(this.all)
     changed.delete(name)
     const isSwitch = globalSwitches.has(name)
     const isOff = value === '' || value === 'off' || (isSwitch && value === 'false')
@@ -37,11 +33,11 @@ export class SessionFlags {
 
   async #change(changed: CarriedFlags): Promise<void> {
     await this.target(changed)
-    this.current = changed
+    this.all = changed
   }
 
   /** The target of a line without flags of its own. Errors: NOT_FOUND, CONFIG_ERROR. */
-  async target(flags = this.current): Promise<Target> {
+  async target(flags = this.all): Promise<Target> {
     const words = [...flags.values()].flat()
     const {flags: globals, typed} = await parse(words, {flags: globalFlags, args: {}, strict: true})
     return targetOf(globals as Parameters<typeof targetOf>[0], typed, this.contexts)
