@@ -176,7 +176,7 @@ export class Master {
     this.fields = new SpaceFields(dependencies)
     this.servers = new Servers(dependencies)
     this.requests = new ServedRequests(dependencies, options.askRouter ?? askRouter(nodeRequest(null)))
-    this.registration = new RegistrationService(dependencies, config.global.name)
+    this.registration = new RegistrationService(dependencies)
     this.failServers = new FailServers(dependencies, removal)
     this.users = new Users(dependencies, this.hasher)
     this.roles = new Roles(dependencies)

@@ -24,10 +24,7 @@ import type {Call, Dependencies} from '../dependencies.js'
 const nanosPerMilli = 1_000_000n
 
 export class RegistrationService {
-  constructor(
-    private readonly dependencies: Dependencies,
-    private readonly clusterName: string,
-  ) {}
+  constructor(private readonly dependencies: Dependencies) {}
 
   /** Errors: CONFIG_ERROR if the node belongs to another cluster; NODE_ID_LIVE_ELSEWHERE. */
   async server(clusterName: string, node: NodeId, ip: string, call: Call): Promise<Registration> {
@@ -58,8 +55,9 @@ export class RegistrationService {
 
   /** Refuses a process that belongs to another cluster. */
   router(clusterName: string): void {
-    if (clusterName === this.clusterName) return
-    throw configError(`cluster name different, please check: [${clusterName}] is not [${this.clusterName}]`)
+    const {cluster} = this.dependencies.repository.keys
+    if (clusterName !== cluster)
+      throw configError(`cluster name different, please check: [${clusterName}] is not [${cluster}]`)
   }
 
   /**
