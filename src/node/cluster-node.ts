@@ -138,7 +138,9 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
     if (roles.includes('ps')) {
       const engines = await startEngines(parts)
       for (let at = 0; at < servers; at++) {
-        const own = {...parts, config: serverConfig(config, at), env: servers === 1 ? env : withServer(env, at)}
+        // The servers of one process share a log file, so each entry has the number of its server.
+        const ownEnv = servers === 1 ? env : {...env, log: env.log.child({server: at + 1})}
+        const own = {...parts, config: serverConfig(config, at), env: ownEnv}
         addresses.push(await startPartitionServer(own, {...options, ...engines, role: at === 0 ? 'ps' : `ps${at + 1}`}))
       }
       stack.group('ps ready', servers)
@@ -199,9 +201,4 @@ async function startTracing(env: Env, config: Config): Promise<NodeTracing | nul
   }
   const {nodeTracing} = await import('./node-tracing.js')
   return nodeTracing(env, config, config.tracer, {url, version: version.build_version})
-}
-
-/** The servers of one process share a log file, so each entry has the number of its server. */
-function withServer(env: Env, at: number): Env {
-  return {...env, log: env.log.child({server: at + 1})}
 }
