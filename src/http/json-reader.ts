@@ -156,7 +156,7 @@ export function readWhole<T>(
   body: unknown,
   struct: string,
   read: (reader: JsonReader) => T,
-  {ignored = []}: {readonly ignored?: readonly string[]} = {},
+  ignored: readonly string[] = [],
 ): T {
   const reader = new JsonReader(body, struct)
   return reader.whole(read(reader), ignored)

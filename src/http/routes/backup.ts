@@ -43,9 +43,7 @@ export function backupRoutes(master: Master): RouteSpec[] {
     ({mustExist}: {readonly mustExist: boolean}): Handler =>
     async ({params, body}, context) => {
       const {db_name: db = '', space_name = '', version_id = ''} = params
-      const storage = readWhole(body, 'BackupSpaceRequest', storageIn, {
-        ignored: ['command', 'backup_id', 'version_id'],
-      })
+      const storage = readWhole(body, 'BackupSpaceRequest', storageIn, ['command', 'backup_id', 'version_id'])
       await assertAllowed(master, storage, context, 'deletion')
       const deleted_count = await backups.remove({db, space: space_name, version: version_id}, storage, context)
       if (deleted_count === 0 && mustExist)

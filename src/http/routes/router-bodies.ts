@@ -37,7 +37,7 @@ export function upsertRequest(body: unknown): UpsertRequest {
     }
   }
   // Clients of Vearch send the object of a query or delete again, with `documents` added.
-  return readWhole(body, 'DocumentRequest', read, {ignored: ['document_ids']})
+  return readWhole(body, 'DocumentRequest', read, ['document_ids'])
 }
 
 // Vearch's own tests and Python SDK send the last two, which it ignores.
@@ -57,7 +57,7 @@ export function searchRequest(body: unknown): SearchRequest {
       ignored: request.explain ? ignoredIn(reader) : [],
     })
   }
-  return readWhole(body, 'SearchDocumentRequest', read, {ignored: ignoredInSearches})
+  return readWhole(body, 'SearchDocumentRequest', read, ignoredInSearches)
 }
 
 const searchOfTemplate = oncePer<object, SearchRequest>(searchRequest)
@@ -202,7 +202,7 @@ export function indexRequest(body: unknown): IndexRequest {
     reader.boolean('drop_before_rebuild')
     return request
   }
-  return readWhole(body, 'IndexRequest', read, {ignored: ['limit_cpu', 'describe']})
+  return readWhole(body, 'IndexRequest', read, ['limit_cpu', 'describe'])
 }
 
 /** An index as the Python SDK describes it: the field stands beside it. */
