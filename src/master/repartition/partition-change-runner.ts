@@ -14,13 +14,8 @@ import type {Stored} from '../../meta/repository.js'
 import {type Call, type Dependencies, ownCall} from '../dependencies.js'
 import type {LeaderElectedTask} from '../tasks/leader-elected-task.js'
 import {RepeatedRounds} from '../tasks/repeated-rounds.js'
-import {
-  msAtStage,
-  type PartitionChangeSteps,
-  type StageTimes,
-  type StepOutcome,
-  staysFailed,
-} from './partition-change-steps.js'
+import {type PartitionChangeSteps, type StepOutcome, staysFailed} from './partition-change-steps.js'
+import {msAtStage, type StageTimes} from './stage-times.js'
 
 /** The time between two rounds while a change is under way, unless the metadata changes. */
 const paceMs = 500

@@ -50,6 +50,7 @@ import {
 } from '../servers/partition-servers.js'
 import type {SpaceRemoval} from '../spaces/space-removal.js'
 import {tellPartitions} from '../spaces/tell-partitions.js'
+import {msAtStage, type StageTimes} from './stage-times.js'
 
 const createTimeoutMs = 30_000
 /** The time budget of one `copyDocuments` call. */
@@ -349,15 +350,4 @@ const lasting: readonly ErrorName[] = [
 
 export function staysFailed({errorName, retryable}: CodedError): boolean {
   return !retryable && lasting.includes(errorName)
-}
-
-/** Since when each space is at a stage, which is a version of its record or the id of a change. */
-export type StageTimes = Map<SpaceId, {readonly stage: number; readonly atMs: number}>
-
-/** How long the space has been at this stage. The first call for a stage begins its time. */
-export function msAtStage(times: StageTimes, space: SpaceId, stage: number, nowMs: number): number {
-  const known = times.get(space)
-  if (known?.stage === stage) return nowMs - known.atMs
-  times.set(space, {stage, atMs: nowMs})
-  return 0
 }
