@@ -41,10 +41,6 @@ interface Question<M extends PsMethod> {
   readonly request: PsRequest<M>
 }
 
-interface Answers<T> extends Unheard {
-  readonly answers: readonly (ServedBy & {readonly value: T})[]
-}
-
 export class ServedRequests {
   constructor(
     private readonly dependencies: Dependencies,
@@ -87,7 +83,7 @@ export class ServedRequests {
     {role, authorization}: RequestAsker,
     {route, method, request}: Question<M>,
     call: Call,
-  ): Promise<Answers<PsResponse<M>>> {
+  ) {
     const {dependencies} = this
     const [routers, servers] = await Promise.all([
       role === 'ps' ? [] : routerAddresses(dependencies, call),
