@@ -38,11 +38,10 @@ export async function streamRows<Row>(
   try {
     for await (const row of rows(signal)) {
       const one = shownRows([row], view)
-      const chosen = chosenRows(one, {...presentation, sort: null, limit: null})
-      if (chosen.rows.length === 0) continue
+      if (chosenRows(one, {...presentation, sort: null, limit: null}).rows.length === 0) continue
       const headers = presentation.headers && count === 0
       const options = {...presentation, headers, ...(isForJson ? ({format: 'jsonl'} as const) : {})}
-      await write(await resultText({...one, rows: chosen.rows}, options))
+      await write(await resultText(one, options))
       count += 1
       if (count === limit) break
     }
