@@ -126,13 +126,12 @@ export class ReplicaChangeRunner {
     const {dependencies, isOverdue} = this.parts
     const {replicas = []} = space.partitions.find(({id}) => id === change.partition_id) ?? {}
     const asked = {id: change.partition_id, replicas}
-    const {leader, holdings} = await observeGroup(dependencies, space, asked, [change.add, change.remove], call)
+    const group = await observeGroup(dependencies, space, asked, [change.add, change.remove], call)
     return {
-      leader,
-      holdings,
+      ...group,
       isAlive: (node) => dependencies.view.servers.has(node),
       isOverdue: isOverdue(change.since),
-      isRecorded: leader === null || isRecorded(space, change, leader.membership.voters),
+      isRecorded: group.leader === null || isRecorded(space, change, group.leader.membership.voters),
     }
   }
 
