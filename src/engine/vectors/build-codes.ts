@@ -85,7 +85,7 @@ function addTo(sum: Float64Array, vector: Float32Array): void {
   for (let at = 0; at < sum.length; at++) sum[at] = (sum[at] ?? 0) + (vector[at] ?? 0)
 }
 
-function lengthOf(vector: Float32Array | Float64Array): number {
+export function lengthOf(vector: Float32Array | Float64Array): number {
   let squares = 0
   for (let at = 0; at < vector.length; at++) squares += (vector[at] ?? 0) ** 2
   return Math.sqrt(squares)

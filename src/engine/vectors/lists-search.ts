@@ -6,6 +6,7 @@
 import {type Bitmap, hasRow} from '../bitmap.js'
 import type {Effort} from '../index-types/index-type.js'
 import type {Steps} from '../runtime/steps.js'
+import {lengthOf} from './build-codes.js'
 import {paddedDimension, type ResidentIndex} from './index-layout.js'
 import {centreCodes, codesOfList, homeList, listArrays} from './lists-layout.js'
 import type {IndexedPart, QuerySearch, SearchTerms} from './query-search.js'
@@ -76,12 +77,9 @@ export function* probeLists(
   const bitmap = accepted?.bitmap ?? null
   const candidates = index.coding === 'signs' ? new Candidates(candidatesMax(search.terms, probing)) : null
   const {rows, distances} = search.withCodes(centreCodes(index))
-  // A row at the centre of its list, as equal vectors often are, gets no slack from its signs.
-  const blur = roundingError * lengthOf(search.query)
-  const marginAt = (distance: number) =>
-    roundingError * Math.abs(distance) + blur * (blur + 2 * Math.sqrt(Math.abs(distance)))
+  const queryLength = lengthOf(search.query)
   let [probed, compared, batchRows] = [0, 0, batchRowsMin]
-  for (const list of listsInOrder(search, index)) {
+  for (const list of listsInOrder(search, index, queryLength)) {
     const end = starts[list + 1] ?? 0
     let slot = starts[list] ?? 0
     if (probed >= probing.lists && compared >= probing.rows) break
@@ -94,8 +92,8 @@ export function* probeLists(
       let micros = (last - slot) * gatherMicros + count * screenMicros(index.dimension)
       if (count > 0) {
         const scratch = search.withCodes(codes)
-        const {limit: hitLimit} = search.shortlist
-        const limit = candidates === null ? hitLimit : Math.min(hitLimit + marginAt(hitLimit), candidates.limit)
+        let {limit} = search.shortlist
+        if (candidates !== null) limit = Math.min(limit + roundingMargin(limit, queryLength), candidates.limit)
         const kept = scratch.kernels.screenBySigns(rows.byteOffset, count, probing.slack, limit, distances.byteOffset)
         if (candidates === null) micros += search.proposeByCodes(part, scratch, kept)
         else for (let at = 0; at < kept; at++) candidates.add(members[rows[at] ?? 0] ?? 0, distances[at] ?? 0)
@@ -109,13 +107,19 @@ export function* probeLists(
     else compared = comparedBefore
     if (candidates !== null && search.spend(queryMicros(index.dimension))) yield
   }
-  for (const {row, low} of candidates?.best() ?? []) search.shortlist.propose(part, row, low - marginAt(low), Infinity)
+  for (const {row, low} of candidates?.best() ?? [])
+    search.shortlist.propose(part, row, low - roundingMargin(low, queryLength), Infinity)
   if (candidates !== null) yield* search.settle()
 }
 
-/** Never 0, so that it can be multiplied with an infinite limit. */
-function lengthOf(vector: Float32Array): number {
-  return Math.sqrt(vector.reduce((sum, x) => sum + x * x, Number.MIN_VALUE))
+/**
+ * How far rounding can put an estimate above its distance. The slack of the signs does not cover that for a row at the centre of
+ * its list, where equal vectors often are.
+ */
+function roundingMargin(distance: number, queryLength: number): number {
+  // Never 0, because the distance may be infinite.
+  const lengthError = Math.max(roundingError * queryLength, Number.MIN_VALUE)
+  return roundingError * Math.abs(distance) + lengthError * (lengthError + 2 * Math.sqrt(Math.abs(distance)))
 }
 
 /** Signs cannot tell that a row is too near for the bound, so such rows must not take the places of others. */
@@ -124,7 +128,7 @@ function candidatesMax({near}: SearchTerms, {candidates}: Probing): number {
 }
 
 /** The query's own list is first, so that every row is found by its own vector. The list of long vectors follows. */
-function listsInOrder(search: QuerySearch, index: ResidentIndex): number[] {
+function listsInOrder(search: QuerySearch, index: ResidentIndex, queryLength: number): number[] {
   const scratch = search.withCodes(centreCodes(index))
   const {kernels, rows, distances} = scratch
   const home = homeList(scratch, index)
@@ -137,7 +141,7 @@ function listsInOrder(search: QuerySearch, index: ResidentIndex): number[] {
   kernels.estimateByCodes(rows.byteOffset, trained, distances.byteOffset)
   if (index.isInnerProduct) {
     const {reaches} = listArrays(scratch.buffer, index)
-    const chance = (angleDeviations * lengthOf(search.query)) / Math.sqrt(index.dimension)
+    const chance = (angleDeviations * queryLength) / Math.sqrt(index.dimension)
     for (const list of others) distances[list] = ((distances[list] ?? 0) - chance) * (reaches[list] ?? 0)
   }
   return [home, trained, ...others.sort((a, b) => (distances[a] ?? 0) - (distances[b] ?? 0))]

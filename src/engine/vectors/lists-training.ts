@@ -3,7 +3,7 @@
  * give right results; good ones let a search find more in fewer lists. The result does not depend on the number of threads.
  */
 import type {EngineRuntime, Task, TaskThread} from '../runtime/runtime.js'
-import type {CodesBuild} from './build-codes.js'
+import {type CodesBuild, lengthOf} from './build-codes.js'
 import {paddedDimension, useCodesOf} from './index-layout.js'
 import {centreCodes, homeList} from './lists-layout.js'
 import {scratchOf} from './scratch.js'
@@ -129,7 +129,7 @@ const moveTask: Task<Round, void> = {
         readVectors(thread.disk, vectors, shape, row % index.rows, bytes)
         sum.set(vector)
       }
-      const divisor = index.isInnerProduct ? Math.sqrt(sum.reduce((squares, x) => squares + x * x, 0)) : counts[list]
+      const divisor = index.isInnerProduct ? lengthOf(sum) : counts[list]
       for (let at = 0; at < dimension; at++) vector[at] = (sum[at] ?? 0) / (divisor || 1)
       centres.set(vector, list * dimension)
       useCodesOf(scratch, centreCodes(index))
