@@ -147,7 +147,7 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       throw misuse(sentence`--vectors is for one file; import each file with its own vectors`)
     // Rows are garbage as soon as they are sent. By default, the heap grows to several times their size before it is cleared.
     setFlagsFromString('--heap-growing-percent=30')
-    const watcher = new DocumentsProgress(this.env.clock, this.words.translate)
+    const watcher = new DocumentsProgress(this.env.clock, this.words)
     try {
       const options = {...this.#options(), rowsMax: null}
       const routers = await routerUrls(this.session)

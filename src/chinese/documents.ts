@@ -64,7 +64,7 @@ export const documentsChinese = {
   'it looks like a code, but only its number is stored': '看起来是编码，但只存储其数值',
   'by its size, it is read in another unit of time than {}': '按其大小，读取时所用的时间单位与 {0} 不同',
   'it has another currency than {}, but only its number is stored': '货币与 {0} 不同，但只存储其数值',
-  'warning: {}; later rows may have more of these': '警告：{0}；后面的行可能还有类似情况',
+  '{}; later rows may have more of these': '{0}；后面的行可能还有类似情况',
   'it has only one cell': '只有一个单元格',
   'it has {} bytes, and the field takes {}': '有 {0} 字节，而字段最多 {1} 字节',
   'it has {} cells, and the header has {}': '有 {0} 个单元格，而表头有 {1} 个',

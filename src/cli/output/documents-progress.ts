@@ -5,7 +5,8 @@ import type {ImportProgress, ImportWatcher} from '../../admin/topics/documents/i
 import type {RefusedRow} from '../../admin/topics/documents/import-ledger.js'
 import {joined, sentence, shortened, type Text} from '../../entity/sentence.js'
 import type {Clock} from '../../env/clock.js'
-import {notify} from './output.js'
+import type {Words} from '../words.js'
+import {notify, notifyWarning} from './output.js'
 import {cellText} from './render.js'
 import {TransferLine} from './transfer-line.js'
 
@@ -20,7 +21,7 @@ export class DocumentsProgress implements ImportWatcher {
 
   constructor(
     clock: Clock,
-    private readonly translate: (text: Text) => string,
+    private readonly words: Words,
   ) {
     this.#line = new TransferLine(clock)
   }
@@ -33,21 +34,23 @@ export class DocumentsProgress implements ImportWatcher {
   onRefused(row: RefusedRow, file: string, hasLines: boolean): void {
     if (++this.#refused > refusedShownMax) return
     this.end()
-    notify(this.translate(refusedText(row, file, hasLines)))
+    notify(this.words.translate(refusedText(row, file, hasLines)))
     if (this.#refused < refusedShownMax) return
-    notify(this.translate(sentence`further refused rows are only counted; all are in ${`${file}.rejected.jsonl`}`))
+    notify(
+      this.words.translate(sentence`further refused rows are only counted; all are in ${`${file}.rejected.jsonl`}`),
+    )
   }
 
   onDoubt(cell: RowFault, file: string, hasLines: boolean): void {
     this.end()
-    notify(this.translate(sentence`warning: ${refusedText(cell, file, hasLines)}; later rows may have more of these`))
+    notifyWarning(this.words, sentence`${refusedText(cell, file, hasLines)}; later rows may have more of these`)
   }
 
   onWait(reason: string): void {
     if (this.#waits === reason) return
     this.#waits = reason
     this.end()
-    notify(this.translate(sentence`waiting for the cluster: ${reason}`))
+    notify(this.words.translate(sentence`waiting for the cluster: ${reason}`))
   }
 
   end(): void {

@@ -4,6 +4,7 @@ import {sentence, type Text} from '../../../entity/sentence.js'
 import {isCode} from './column-type.js'
 import {numberTypes} from './conventions.js'
 import {epochUnit} from './written-date.js'
+import {currencyIn} from './written-number.js'
 
 /** Returns the check for the cells of one column, in their order; null if its type leaves no doubt. */
 export function doubtsAbout(type: FieldType): ((cell: unknown) => Text | null) | null {
@@ -13,7 +14,7 @@ export function doubtsAbout(type: FieldType): ((cell: unknown) => Text | null) |
   return (cell) => {
     if (!isDate && isCode(cell)) return sentence`it looks like a code, but only its number is stored`
     const text = String(cell)
-    const unit = isDate ? /^-?\d+$/.test(text) && epochUnit(text) : /\p{Sc}/u.exec(text)?.[0]
+    const unit = isDate ? /^-?\d+$/.test(text) && epochUnit(text) : currencyIn(text)
     if (!unit) return null
     first ??= {unit, text}
     if (unit === first.unit) return null

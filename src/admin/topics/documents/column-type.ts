@@ -4,7 +4,7 @@ import {Decimal} from '../../../formats/decimal.js'
 import {isNumberCell, standsForNothing} from './cell-value.js'
 import {writtenDate} from './written-date.js'
 import {writtenList, writtenStructure} from './written-list.js'
-import {type DecimalSign, decimalSignIn, writtenNumber} from './written-number.js'
+import {currencyIn, type DecimalSign, decimalSignIn, writtenNumber} from './written-number.js'
 
 export interface SampledColumn {
   readonly name: string
@@ -77,7 +77,7 @@ function structureType(cells: readonly unknown[], isWritten: boolean): 'string_a
 
 /** Numbers that no type of numbers would keep as they are become texts. */
 function numberType(cells: readonly unknown[], decimal: DecimalSign | null, isCount: boolean): string {
-  const currencies = new Set(cells.flatMap((cell) => /\p{Sc}/u.exec(String(cell))?.[0] ?? []))
+  const currencies = new Set(cells.flatMap((cell) => currencyIn(String(cell)) ?? []))
   if (currencies.size > 1 || hasVersions(cells)) return 'string'
   const numbers = cells.map((cell) => exactNumber(cell, decimal))
   const wholes = numbers.map((number) => (/^-?\d+$/.test(number?.text ?? '') ? (number?.whole ?? null) : null))

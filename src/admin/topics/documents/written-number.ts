@@ -41,6 +41,10 @@ export function writtenNumber(written: string, decimal: DecimalSign): string | n
   return `${sign === '-' ? '-' : ''}${digits}${fraction === '' ? '' : `.${fraction}`}${exponent}`
 }
 
+export function currencyIn(text: string): string | undefined {
+  return /\p{Sc}/u.exec(text)?.[0]
+}
+
 /** Without spaces and apostrophes between groups, without a currency sign at either end, and with plain digits and signs. */
 function bare(written: string): string {
   // NFKC would turn 10⁶ into 106.
