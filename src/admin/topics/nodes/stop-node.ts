@@ -76,13 +76,18 @@ export async function namedProcess(session: Session, pidFile: string, snapshot: 
   const text = (await readText(session.env.disk, pidFile)).trim()
   if (!/^[1-9]\d*$/.test(text)) throw notFound(sentence`${pidFile} contains no process id`)
   const pid = Number(text)
-  const directories = (await Promise.all([pid, ...(await workersOf(pid))].map(directoriesOf))).flat()
+  const directories = await withWorkers(pid, directoriesOf)
   const running = await localProcess(session, {pid, directories}, snapshot)
   if (running.nodes.length > 0) return running
   throw notFound(
     sentence`process ${pid} in ${pidFile} is not a partition server on this machine`,
     'it may have exited; name the server with --data-dir DIR',
   )
+}
+
+/** Lists the paths of a process, followed by those of its workers. */
+async function withWorkers(pid: number, pathsOf: (pid: number) => Promise<readonly string[]>): Promise<string[]> {
+  return (await Promise.all([pid, ...(await workersOf(pid))].map(pathsOf))).flat()
 }
 
 async function localProcess(
@@ -154,7 +159,7 @@ function roleObjections(roles: readonly string[]): Objection[] {
  * Elsewhere its servers are asked. Empty if neither is possible.
  */
 async function rolesOf(session: Session, pid: number, nodes: readonly NodeId[]): Promise<readonly string[]> {
-  for (const file of (await Promise.all([pid, ...(await workersOf(pid))].map(openFilesOf))).flat()) {
+  for (const file of await withWorkers(pid, openFilesOf)) {
     const roles = rolesInLogName(basename(file))
     if (roles !== null) return roles
   }
