@@ -124,7 +124,7 @@ class PieceReader {
       const place = this.#line
       this.#line += cells.reduce((lines, cell) => lines + lineFeedsIn(cell), 1)
       const isAbove = this.#rows++ < this.dialect.rowsAbove
-      // In a file with one column, this is how programs write a row that has no value.
+      // In a file with one column, programs write a row without a value as `""`.
       const isGap = this.dialect.columns.length === 1 && cells[0] === emptyText
       if (!isAbove && (isGap || !isEmpty(cells))) rows.push(this.#row(place, cells))
     }
@@ -140,7 +140,7 @@ class PieceReader {
   }
 }
 
-/** Spreadsheets leave out empty cells at the end of a row, or add some. */
+/** Empty cells that are missing or surplus at the end of a row are no fault: spreadsheets write both. */
 function rowFault(cells: readonly string[], columns: readonly string[]): Text | null {
   const width = columns.length
   if (width > 1 && columns.every((name, at) => name === cells[at])) return sentence`it repeats the header`

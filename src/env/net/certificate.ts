@@ -10,7 +10,7 @@ export interface Expiry {
   readonly expiresAtMs: number
 }
 
-/** The object identifier of this extended key usage. */
+/** The object identifier of the extended key usage for TLS clients. */
 const clientAuth = '1.3.6.1.5.5.7.3.2'
 
 /** Returns the expiry of the first certificate in a PEM file. */
