@@ -152,11 +152,11 @@ export class LeaseKeeper {
       const {errorName, message} = toCodedError(thrown)
       log.debug('meta.lease.not_renewed', {key, reason: message})
       this.#renewSoon = true
-      const sinceRenewalMs = clock.nowMs() - this.#renewedAtMs
+      // The age at the next attempt. The present age would not do: a timeout may fire a moment before its time.
+      const nextAgeMs = this.ageMs + backoffFirstMs
       if (errorName === 'GUARD_FAILED') this.#lose(message)
-      // The next attempt would come too late. A timeout at the end of the lease may also fire a moment before it.
-      else if (sinceRenewalMs + backoffFirstMs >= ttlMs) this.#lose('the lease could not be renewed in time', lease)
-      else if (sinceRenewalMs >= (ttlMs * 2) / 3) this.#become('suspect')
+      else if (nextAgeMs >= ttlMs) this.#lose('the lease could not be renewed in time', lease)
+      else if (nextAgeMs >= (ttlMs * 2) / 3) this.#become('suspect')
     }
   }
 

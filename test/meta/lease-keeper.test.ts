@@ -3,7 +3,7 @@ import {expect, test} from 'vitest'
 import {type LogFields, silentLog} from '../../src/env/log.js'
 import {LeaseKeeper} from '../../src/meta/lease-keeper.js'
 
-test.each([0, 1, 30])('is lost by the end of its lease, if timeouts end %i ms early', async (earlyMs) => {
+test.each([0, 1, 30])('is suspect and lost in time, if timeouts end %i ms early', async (earlyMs) => {
   let nowMs = 0
   const sleep = async (ms: number) => {
     nowMs += ms
@@ -18,15 +18,16 @@ test.each([0, 1, 30])('is lost by the end of its lease, if timeouts end %i ms ea
       throw new Error('no response')
     },
   }
-  let onLost = (_atMs: number) => {}
-  const lost = new Promise<number>((resolve) => {
-    onLost = resolve
-  })
-  const info = (_: string, fields?: LogFields) => fields?.state === 'lost' && onLost(nowMs)
+  const lost = Promise.withResolvers<void>()
+  const times: Record<string, number> = {}
+  const info = (_: string, fields?: LogFields) => {
+    times[String(fields?.state)] = nowMs
+    if (fields?.state === 'lost') lost.resolve()
+  }
   const env = {clock: {nowMs: () => nowMs, sleep}, log: {...silentLog, info}}
   const keeper = new LeaseKeeper(store as never, env as never, {key: 'k', value: 'v', ttlSeconds: 6})
   await keeper.start()
-  const lostAtMs = await lost
+  await lost.promise
   await keeper.stop()
-  expect(lostAtMs).toBe(6_000 - earlyMs)
+  expect(times).toEqual({registered: 0, suspect: 4_000 - earlyMs, lost: 6_000 - earlyMs})
 })
