@@ -40,7 +40,7 @@ const isInLane = (path: string) => LANE === undefined || LANE === (liveTests.inc
 const cores = Math.min(availableParallelism(), 4)
 
 /** In processes that live for seconds, such as tests and their servers, V8's optimiser costs more than it gains. */
-const NODE_FLAGS = '--no-turbo-inlining --interrupt-budget=300000'
+const NODE_FLAGS = '--no-turbo-inlining'
 
 const layers = {
   quick: {

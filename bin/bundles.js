@@ -6,13 +6,11 @@
  *
  * Packages are not included: they stay as npm installed them, so that `npm audit` sees them.
  */
-import {readFileSync, rmSync, writeFileSync} from 'node:fs'
-import {dirname, join, relative} from 'node:path'
-import {fileURLToPath} from 'node:url'
-import {compileFunction} from 'node:vm'
+import {readFileSync, rmSync} from 'node:fs'
+import {join, relative} from 'node:path'
 import {build} from 'esbuild'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
+const root = join(import.meta.dirname, '..')
 const dist = join(root, 'dist')
 const bundles = join(dist, 'bundles')
 const {commands} = JSON.parse(readFileSync(join(dist, 'command-names.json'), 'utf8'))
@@ -24,7 +22,7 @@ const options = {
   packages: 'external',
   platform: 'node',
   format: 'esm',
-  target: 'node20',
+  target: 'node26',
   sourcemap: 'linked',
   sourcesContent: false,
   legalComments: 'none',
@@ -56,15 +54,12 @@ function bundleInChunks(name, files) {
   return build({...options, stdin: entryOf(files), outdir: join(bundles, name), entryNames: 'main', splitting: true})
 }
 
-/** A module of this file runs when it is first needed. With a code cache, V8 does not even parse the others: see `bin/run.cjs`. */
+/** A module of this file runs when it is first needed. With Node's compile cache, V8 does not even parse the others. */
 async function bundleCommands() {
   const outfile = join(bundles, 'commands.cjs')
   const banner = {js: `'use strict'; const programUrl = require('node:url').pathToFileURL(__filename).href;`}
   const plugins = [{name: 'imports', setup: keepDefaultExports}]
   await build({...options, ...commonJs, stdin: entryOf(others), outfile, banner, plugins})
-  const caching = {filename: 'commands.cjs', produceCachedData: true}
-  const {cachedData} = compileFunction(readFileSync(outfile, 'utf8'), ['module', 'require', '__filename'], caching)
-  writeFileSync(join(bundles, 'commands.cache'), cachedData)
 }
 
 /**

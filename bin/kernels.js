@@ -19,9 +19,8 @@ import {
 } from 'node:fs'
 import {createRequire} from 'node:module'
 import {dirname, join} from 'node:path'
-import {fileURLToPath} from 'node:url'
 
-const script = fileURLToPath(import.meta.url)
+const script = import.meta.filename
 const root = join(dirname(script), '..')
 const sources = join(root, 'src', 'engine', 'kernels')
 const cache = join(root, '.cache', 'kernels')

@@ -5,11 +5,10 @@
  * is needed to run a command.
  */
 import {existsSync, readdirSync, rmSync, writeFileSync} from 'node:fs'
-import {dirname, join} from 'node:path'
-import {fileURLToPath} from 'node:url'
+import {join} from 'node:path'
 import {Plugin} from '@oclif/core'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
+const root = join(import.meta.dirname, '..')
 // The compiler leaves the output of a command that was moved since.
 for (const path of readdirSync(join(root, 'dist', 'commands'), {recursive: true})) {
   const name = /^(.*)\.js$/.exec(path)?.[1]

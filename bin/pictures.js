@@ -10,9 +10,8 @@ import {once} from 'node:events'
 import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs'
 import {createServer} from 'node:net'
 import {tmpdir} from 'node:os'
-import {dirname, join} from 'node:path'
+import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
-import {fileURLToPath} from 'node:url'
 import {chromium} from 'playwright-core'
 import {embeddedToml} from '../dist/src/config/embedded.js'
 
@@ -30,7 +29,7 @@ const waitMsMax = 60_000
 /** Black, red, green, yellow, blue, magenta, cyan, white. */
 const palette = ['#7d8a85', '#ff8a7f', '#5fd0ba', '#efb64f', '#8ab4f8', '#bda9ff', '#7fd4e8', '#e6ece9']
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
+const root = join(import.meta.dirname, '..')
 const program = join(root, 'bin', 'run.cjs')
 const executablePath = ['pngquant', 'tmux', 'chromium'].map(pathOf).at(-1)
 const directory = mkdtempSync(join(tmpdir(), 'pictures-'))

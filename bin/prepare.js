@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * Makes a clone ready to run its programs: installs dependencies, compiles the sources and writes the manifest of the
- * commands. It is plain JavaScript without imports from the project, because it runs before any of these exist. Each
+ * commands. It is plain JavaScript without imports from `src`, because it runs before any of these exist. Each
  * step is skipped if its result exists already. Runs in the same clone wait for each other.
  *
  * It is also the package's `prepare` script. npm runs that after an installation in the clone, and it is the only
@@ -11,9 +11,9 @@ import {spawnSync} from 'node:child_process'
 import {existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs'
 import {dirname, join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
-import {fileURLToPath} from 'node:url'
+import './check-node.cjs'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
+const root = join(import.meta.dirname, '..')
 const {npm_lifecycle_event: event, npm_config_global: isGlobal, _PACOTE_NO_PREPARE_: isFromGit} = process.env
 const isCalledByNpm = event === 'prepare'
 
@@ -93,7 +93,7 @@ function runningHolder(file) {
  */
 function isInstalled() {
   const found = packagesIn(join('node_modules', '.package-lock.json'))
-  return Object.entries(packagesIn('npm-shrinkwrap.json')).every(
+  return Object.entries(packagesIn('package-lock.json')).every(
     ([path, {version, optional, devOptional, peer}]) =>
       path === '' || optional || devOptional || peer || found[path]?.version === version,
   )

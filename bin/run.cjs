@@ -5,11 +5,12 @@
  *
  * It is CommonJS, because the loader of ES modules already uses the threads whose number is set here.
  */
+require('./check-node.cjs')
+
 const {existsSync, readFileSync} = require('node:fs')
 const {enableCompileCache} = require('node:module')
 const {availableParallelism} = require('node:os')
 const {join} = require('node:path')
-const {compileFunction} = require('node:vm')
 
 const root = join(__dirname, '..')
 const bundles = join(root, 'dist', 'bundles')
@@ -31,13 +32,12 @@ if (argv.length === 1 && ['--version', '-V', 'version'].includes(argv[0])) {
   process.stderr.write(`vearchctl is not compiled: ${how}\n`)
   process.exitCode = 1
 } else if (argv[0] === '__complete') {
-  enableCompileCache?.()
+  enableCompileCache()
   import('../dist/src/cli/completion/print-candidates.js').then(({printCandidates}) =>
     printCandidates(argv.slice(1), root),
   )
 } else {
-  // Node 22.8 and later can keep compiled code between runs.
-  enableCompileCache?.()
+  enableCompileCache()
   loadCommandLine().then(({runCommandLine, loaded}) => runCommandLine(argv, root, loaded))
 }
 
@@ -47,10 +47,9 @@ async function loadCommandLine() {
   if (!existsSync(bundles)) return modules()
   if (argv.includes('--help') && !argv.includes('--')) return import('../dist/bundles/help/main.js')
   if (argv[0] === 'node' && argv[1] === 'start') return loadServer()
-  // The line may name a command that `loadCommands` lacks; an empty one starts the REPL.
+  // The line may name a command that `commands.cjs` lacks; an empty one starts the REPL.
   if (argv.length === 0 || argv.some((word) => ['start', 'repl', 'run'].includes(word))) return modules()
-  // Some packages are ES modules, which Node.js 21 to 22.11 cannot require.
-  return process.features.require_module ? loadCommands() : modules()
+  return require('../dist/bundles/commands.cjs')
 }
 
 /**
@@ -62,19 +61,4 @@ function loadServer() {
     exports.tick = require('node:async_hooks').executionAsyncResource()
   })
   return import('../dist/bundles/node-start/main.js')
-}
-
-/** All but `node start`, `repl` and `run`. */
-function loadCommands() {
-  const filename = join(bundles, 'commands.cjs')
-  if (enableCompileCache !== undefined) return require(filename)
-  // Node.js 20 gets the code cache of the build, which V8 ignores if another version has made it.
-  const cachedData = readFileSync(join(bundles, 'commands.cache'))
-  const [text, bundle] = [readFileSync(filename, 'utf8'), {}]
-  compileFunction(text, ['module', 'require', '__filename'], {filename: 'commands.cjs', cachedData})(
-    bundle,
-    require,
-    filename,
-  )
-  return bundle.exports
 }

@@ -1,11 +1,10 @@
 #!/usr/bin/env node
 /** Builds the web page of the routers (`ui/`) into `dist/ui`, where they find it. It is part of every build. */
 import {copyFileSync, mkdirSync, rmSync} from 'node:fs'
-import {dirname, join} from 'node:path'
-import {fileURLToPath} from 'node:url'
+import {join} from 'node:path'
 import {build} from 'esbuild'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
+const root = join(import.meta.dirname, '..')
 const target = join(root, 'dist', 'ui')
 rmSync(target, {recursive: true, force: true})
 mkdirSync(target, {recursive: true})

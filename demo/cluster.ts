@@ -1,10 +1,9 @@
 /** A cluster in a separate process, started as a user would start it: `vearchctl node start all`. */
 import {type ChildProcess, spawn} from 'node:child_process'
 import {once} from 'node:events'
-import {dirname, join} from 'node:path'
-import {fileURLToPath} from 'node:url'
+import {join} from 'node:path'
 
-const binary = join(dirname(fileURLToPath(import.meta.url)), '..', '..', 'bin', 'run.cjs')
+const binary = join(import.meta.dirname, '..', '..', 'bin', 'run.cjs')
 
 export const routerUrl = 'http://127.0.0.1:9001'
 

@@ -6,11 +6,10 @@
  * and expects it to be reported.
  */
 import {readdir, readFile} from 'node:fs/promises'
-import {dirname, join, posix} from 'node:path'
-import {fileURLToPath} from 'node:url'
+import {join, posix} from 'node:path'
 import {describe, expect, test} from 'vitest'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
+const root = join(import.meta.dirname, '..')
 
 /** A folder may import only folders of earlier layers. Folders of the same layer never import each other. */
 const layers: readonly (readonly string[])[] = [

@@ -21,7 +21,7 @@ Package: vearchctl
 Version: $version
 Architecture: $architecture
 Maintainer: vearchctl maintainers <maintainers@localhost>
-Depends: nodejs (>= 20.19), libc6 (>= 2.34), libgcc-s1, libstdc++6 (>= 11), passwd
+Depends: nodejs (>= 26.10), libc6 (>= 2.34), libgcc-s1, libstdc++6 (>= 11), passwd
 Recommends: etcd-server (>= 3.4)
 Installed-Size: $(du -sk "$root/usr" | cut -f1)
 Section: database

@@ -2,9 +2,8 @@
  * JSON that preserves 64-bit integers: an integer that does not fit a double is read as a bigint, and a bigint is
  * written as digits.
  *
- * The built-in parser is several times faster than the library, so it is used wherever it gives the same result.
+ * A reviver or a replacer makes the built-in functions several times slower, so they are used only where nothing else works.
  */
-import {parse, stringify} from 'lossless-json'
 
 export type JsonObject = Readonly<Record<string, unknown>>
 
@@ -21,7 +20,11 @@ const mark = '\\u0000'
 export function parseJson(text: string): unknown {
   if (!longInteger.test(text)) return JSON.parse(text)
   const value = parsedWithMarks(text, markedEverywhere) ?? parsedWithMarks(text, markedOutsideStrings)
-  return value ?? parse(text, undefined, {parseNumber, onDuplicateKey: ({newValue}) => newValue})
+  return value ?? JSON.parse(text, exactNumber)
+}
+
+function exactNumber(_: string, value: unknown, {source}: {source?: string} = {}): unknown {
+  return typeof value === 'number' && source !== undefined ? parseNumber(source) : value
 }
 
 /** A match inside a string makes the text invalid: the quote ends the string, and the backslash of the mark is not allowed behind it. */
@@ -67,12 +70,12 @@ export function jsonOrNull(content: string | Uint8Array | null): unknown {
   }
 }
 
-export function stringifyJson(value: unknown): string {
+export function stringifyJson(value: unknown, indent?: string | number): string {
   try {
-    return JSON.stringify(value)
+    return JSON.stringify(value, null, indent)
   } catch (thrown) {
     if (!(thrown instanceof TypeError)) throw thrown
-    return stringify(value) ?? 'null'
+    return JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? JSON.rawJSON(`${each}`) : each), indent)
   }
 }
 

@@ -1,33 +1,12 @@
-/** Returns the value of a key. If there is none, it is made and stored. */
-export function getOrMake<K, V>(
-  map: {get(key: K): V | undefined; set(key: K, value: V): unknown},
-  key: K,
-  make: (key: K) => NoInfer<V>,
-): V {
-  let value = map.get(key)
-  if (value === undefined) {
-    value = make(key)
-    map.set(key, value)
-  }
-  return value
-}
-
 /** Returns a function that calls `make` once for each object, and keeps the result as long as that object lives. */
 export function oncePer<K extends object, V>(make: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, V>()
-  return (key) => getOrMake(known, key, make)
+  return (key) => known.getOrInsertComputed(key, make)
 }
 
 /** Appends an item to the list of a key. */
 export function addTo<K, V>(lists: Map<K, V[]>, key: K, item: NoInfer<V>): void {
   if (lists.get(key)?.push(item) === undefined) lists.set(key, [item])
-}
-
-/** As `Map.groupBy`, which Node.js 20 lacks. */
-export function groupBy<K, V>(items: Iterable<V>, keyOf: (item: V) => K): Map<K, V[]> {
-  const groups = new Map<K, V[]>()
-  for (const item of items) addTo(groups, keyOf(item), item)
-  return groups
 }
 
 /** How often each item occurs. */

@@ -20,15 +20,7 @@ export type ChangeReason =
  * quarantined.
  */
 export type ChangeStep =
-  | 'begin'
-  | 'learn'
-  | 'catch_up'
-  | 'transfer'
-  | 'promote'
-  | 'remove'
-  | 'record'
-  | 'retire'
-  | 'end'
+  'begin' | 'learn' | 'catch_up' | 'transfer' | 'promote' | 'remove' | 'record' | 'retire' | 'end'
 
 /**
  * A change of a partition's members: the one under way or the last one. It is stored at `P/replica_change/<partition

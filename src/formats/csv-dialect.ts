@@ -100,7 +100,7 @@ export function withoutPadding(text: string, delimiter: string): string {
 /** `text` begins with a row. The lines of one file may end in both ways; a CR LF inside quotes stays. */
 export function withLineFeeds(text: string, delimiter: string): string {
   if (!text.includes('\r\n')) return text
-  const quotedCell = `((?:${literal(delimiter)}|^|(?<=\\n))"[^"]*(?:""[^"]*)*"?)`
+  const quotedCell = `((?:${RegExp.escape(delimiter)}|^|(?<=\\n))"[^"]*(?:""[^"]*)*"?)`
   return text.replace(new RegExp(`${quotedCell}|\\r(?=\\n)`, 'g'), '$1')
 }
 
@@ -118,11 +118,7 @@ export function withEmptyTexts(text: string, delimiter: string): string {
 
 /** Matches what stands before a cell, the spaces behind that, and the cell itself if it is in quotes. */
 function cellStarts(delimiter: string): RegExp {
-  return new RegExp(`(${literal(delimiter)}|[\\r\\n]|^)( *)("[^"]*(?:""[^"]*)*"?)?`, 'g')
-}
-
-function literal(text: string): string {
-  return text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
+  return new RegExp(`(${RegExp.escape(delimiter)}|[\\r\\n]|^)( *)("[^"]*(?:""[^"]*)*"?)?`, 'g')
 }
 
 function rowsOf(sample: string, delimiter: string, newline: CsvDialect['newline']): string[][] {

@@ -4,7 +4,6 @@
  */
 
 import {isObject, parseJson, stringifyJson} from '../entity/json.js'
-import {getOrMake} from '../entity/maps.js'
 import {sentence} from '../entity/sentence.js'
 import {type CodedError, misuse} from '../errors/coded-error.js'
 import {Decimal} from './decimal.js'
@@ -150,7 +149,7 @@ class ObjectReader {
       const cell = value[name]
       const isRounded = typeof cell === 'number' && Math.abs(cell) > Number.MAX_SAFE_INTEGER
       const member = isRounded ? members.find((each) => JSON.parse(each.name) === name) : undefined
-      const at = getOrMake(this.#positions, name, () => this.columns.push(name) - 1)
+      const at = this.#positions.getOrInsertComputed(name, () => this.columns.push(name) - 1)
       cells[at] = member === undefined ? cell : numberAt(text ?? '', member.valueAt)
     }
     return {place: line, cells}

@@ -33,7 +33,7 @@ const numberReaders: Readonly<Record<string, ElementType['read']>> = {
   u2: (bytes, at) => bytes.readUInt16LE(at),
   u4: (bytes, at) => bytes.readUInt32LE(at),
   u8: (bytes, at) => bytes.readBigUInt64LE(at),
-  f2: (bytes, at) => halfFloat(bytes.readUInt16LE(at)),
+  f2: (bytes, at) => new DataView(bytes.buffer, bytes.byteOffset + at, 2).getFloat16(0, true),
   f4: (bytes, at) => bytes.readFloatLE(at),
   f8: (bytes, at) => bytes.readDoubleLE(at),
   f16: longDouble,
@@ -108,13 +108,6 @@ function utf32(stored: Buffer): string {
   for (let at = 0; at < stored.length; at += 4)
     text += String.fromCodePoint(Math.min(stored.readUInt32LE(at), 0x10ffff))
   return text
-}
-
-function halfFloat(bits: number): number {
-  const [sign, exponent, fraction] = [bits >> 15 === 0 ? 1 : -1, (bits >> 10) & 0x1f, bits & 0x3ff]
-  if (exponent === 0) return sign * fraction * 2 ** -24
-  if (exponent === 0x1f) return fraction === 0 ? sign * Number.POSITIVE_INFINITY : Number.NaN
-  return sign * (1 + fraction / 1024) * 2 ** (exponent - 15)
 }
 
 /**

@@ -61,9 +61,7 @@ export async function npzRows(
 /** A matrix that is stored column by column is unpacked as a whole. */
 async function* cellsOf(path: string, chunks: AsyncIterable<Buffer>, header: NpyHeader): AsyncGenerator<unknown[]> {
   if (!header.isByColumns) return yield* npyCells({path, chunks}, header)
-  const parts: Buffer[] = []
-  for await (const chunk of chunks) parts.push(chunk)
-  const whole = Buffer.concat(parts.splice(0))
+  const whole = Buffer.concat((await Array.fromAsync(chunks)).splice(0))
   const file = {
     size: async () => whole.length,
     read: async (target: Uint8Array, at: number) => whole.copy(target, 0, at),

@@ -72,7 +72,8 @@ function copyPages(chunk: Uint8Array, output: ByteWriter): {offset: bigint; comp
     const {header, length} = headerIn(chunk.subarray(at))
     const page = chunk.subarray(at + length, at + length + header.compressed_page_size)
     const {offset} = output
-    writePageHeader(output, {...header, crc: checksumOf(page)})
+    // The writer knows fewer encodings than the reader, but this header is its own.
+    writePageHeader(output, {...header, crc: checksumOf(page)} as Parameters<typeof writePageHeader>[1])
     output.appendBytes(page)
     if (header.type !== 'DICTIONARY_PAGE')
       locations.push({offset: BigInt(offset), compressed_page_size: output.offset - offset})

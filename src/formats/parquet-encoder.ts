@@ -1,8 +1,7 @@
 /** Writes Parquet with hyparquet-writer, one row group for each part. */
 import {Buffer} from 'node:buffer'
 import {deserialize, serialize} from 'node:v8'
-import type {SchemaElement} from 'hyparquet'
-import {ByteWriter, ParquetWriter} from 'hyparquet-writer'
+import {ByteWriter, ParquetWriter, type SchemaElement} from 'hyparquet-writer'
 import {parseDate} from '../entity/date.js'
 import {type EncodedColumn, type FileEncoder, jsonColumnsNote, tableValue, typesNote} from './encoder.js'
 import {addChecksums} from './parquet-checksums.js'

@@ -5,6 +5,7 @@
 import {Buffer, isUtf8} from 'node:buffer'
 import {type FileMetaData, parquetSchema, type SchemaElement, type SchemaTree} from 'hyparquet'
 import {isListLike, isMapLike} from 'hyparquet/src/schema.js'
+import {renderDate} from '../entity/date.js'
 import {isObject} from '../entity/json.js'
 import {sentence, type Text} from '../entity/sentence.js'
 import {Decimal} from './decimal.js'
@@ -12,6 +13,8 @@ import {textOfBytes} from './file-text.js'
 
 type Conversion = (value: unknown) => unknown
 
+const julianDayOf1970 = 2_440_588n
+const nanosPerDay = 86_400_000_000_000n
 const unitsPerSecond = {MILLIS: 1_000, MICROS: 1_000_000, NANOS: 1_000_000_000}
 
 export function parquetValues(metadata: FileMetaData) {
@@ -23,9 +26,11 @@ export function parquetValues(metadata: FileMetaData) {
     if (decoded.includes('\ufffd') && !isUtf8(bytes)) fault = sentence`it has a text that is not UTF-8`
     return decoded
   }
-  // Spark lets very late timestamps overflow into a negative time of day. The library then loses the day, and gives the year -4129.
-  const int96 = (date: unknown) => {
-    if (String(date).startsWith('-'))
+  // A Julian day and the nanoseconds of that day. Spark lets very late timestamps overflow into negative numbers.
+  const int96 = (value: unknown) => {
+    const [day, nanos] = [(value as bigint) >> 64n, BigInt.asIntN(64, value as bigint)]
+    const date = renderDate((day - julianDayOf1970) * nanosPerDay + nanos)
+    if (nanos < 0n || date.startsWith('-'))
       fault = sentence`it has an INT96 timestamp that overflowed or is before the year 0`
     return date
   }
@@ -127,7 +132,9 @@ function bufferOf(value: unknown): Buffer {
   return Buffer.from(buffer, byteOffset, length)
 }
 
-/** The library takes a plain BYTE_ARRAY for text. It decodes pages by the type in the row group, which stays. */
+/** The library takes a plain BYTE_ARRAY for text, and INT96 for a date. It decodes pages by the type in the row group, which stays. */
 function asStored({converted_type: _, logical_type: __, ...element}: SchemaElement): SchemaElement {
-  return element.type === 'BYTE_ARRAY' ? {...element, type: 'FIXED_LEN_BYTE_ARRAY'} : element
+  return element.type === 'BYTE_ARRAY' || element.type === 'INT96'
+    ? {...element, type: 'FIXED_LEN_BYTE_ARRAY'}
+    : element
 }

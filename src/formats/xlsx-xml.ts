@@ -1,5 +1,4 @@
 /** The XML of a workbook, as far as it is read: no such element has one of its own name inside. Prefixes of namespaces are ignored. */
-import {getOrMake} from '../entity/maps.js'
 import type {ZipEntry} from './zip-entries.js'
 
 export interface WorkbookElement {
@@ -9,7 +8,7 @@ export interface WorkbookElement {
 
 const patterns = new Map<string, RegExp>()
 
-const patternOf = (tag: string) => getOrMake(patterns, tag, () => newPattern(String.raw`(?:\w+:)?${tag}`))
+const patternOf = (tag: string) => patterns.getOrInsertComputed(tag, () => newPattern(String.raw`(?:\w+:)?${tag}`))
 
 function newPattern(name: string): RegExp {
   const attributes = String.raw`(?:\s+[\w:.-]+\s*=\s*(?:"[^"]*"|'[^']*'))*`

@@ -75,7 +75,7 @@ export async function zipEntries(file: DiskFile, path: string): Promise<Map<stri
 }
 
 function directoryIn(tail: Buffer): [from: number, length: number] {
-  const end = tail.lastIndexOf('PK\x05\x06', undefined, 'latin1')
+  const end = tail.lastIndexOf('PK\x05\x06', 'latin1')
   if (end < 0) throw new Error('the archive has no directory')
   const end64 = tail.lastIndexOf('PK\x06\x06', end, 'latin1')
   if (end64 < 0 || end64 !== end - 76) return [tail.readUInt32LE(end + 16), tail.readUInt32LE(end + 12)]

@@ -8,7 +8,6 @@ import {
   type SlowSearchIsolation,
 } from '../entity/cluster-config.js'
 import type {NodeId} from '../entity/ids.js'
-import {groupBy} from '../entity/maps.js'
 import {everyPartition} from '../entity/partition-change.js'
 import {isUnderWay} from '../entity/replica-change.js'
 import {identityOf, type Space, type SpaceConfig} from '../entity/space.js'
@@ -148,6 +147,6 @@ type Told = CallOutcome<unknown> & {readonly item: {readonly node: NodeId}}
 /** Names each server that has failed once, with its first error. */
 function withFailures<Setting>(setting: Setting, outcomes: readonly Told[]): Applied<Setting> {
   const failures = outcomes.flatMap((one) => (one.ok ? [] : {node_id: one.item.node, error: one.error.message}))
-  const not_applied = [...groupBy(failures, ({node_id}) => node_id).values()].flatMap(([first]) => first ?? [])
+  const not_applied = [...Map.groupBy(failures, ({node_id}) => node_id).values()].flatMap(([first]) => first ?? [])
   return {...setting, ...(not_applied.length === 0 ? {} : {not_applied})}
 }

@@ -6,7 +6,6 @@
  */
 
 import type {IMember} from 'etcd3'
-import {getOrMake} from '../entity/maps.js'
 import {withoutScheme} from '../entity/server.js'
 import {toCodedError} from '../errors/coded-error.js'
 import {etcdQuota} from './etcd-quota.js'
@@ -220,7 +219,10 @@ export class EtcdMaintenance {
   }
 
   #of(endpoint: string): EtcdCalls {
-    return getOrMake(this.#each, endpoint, () => new EtcdCalls({...this.options, endpoints: [endpoint]}, this.env))
+    return this.#each.getOrInsertComputed(
+      endpoint,
+      () => new EtcdCalls({...this.options, endpoints: [endpoint]}, this.env),
+    )
   }
 }
 

@@ -30,9 +30,7 @@ export function sourceOf({place, keys, revision}: Pick<MetaReading, 'place' | 'k
 
 /** Everything under `prefix` as one list, in key order. */
 export async function keyValuesUnder(meta: MetaReading, prefix: string): Promise<KeyValue[]> {
-  const kvs: KeyValue[] = []
-  for await (const kv of meta.scan(prefix)) kvs.push(kv)
-  return kvs
+  return Array.fromAsync(meta.scan(prefix))
 }
 
 /** Everything of the cluster, by key. */

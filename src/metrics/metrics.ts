@@ -4,7 +4,6 @@
  */
 
 import {Counter, collectDefaultMetrics, Gauge, type Metric, Registry, type RegistryContentType} from 'prom-client'
-import {getOrMake} from '../entity/maps.js'
 import type {Log} from '../env/log.js'
 import {Turns} from '../env/tasks/turns.js'
 import {Durations} from './durations.js'
@@ -81,7 +80,7 @@ export class Metrics {
   }
 
   #metricOf(name: SampledName): Counter | Gauge {
-    return getOrMake(this.#metrics, name, () => {
+    return this.#metrics.getOrInsertComputed(name, () => {
       const {type, help, labels = []}: MetricFamily = families[name]
       const options = {name, help, labelNames: labels, registers: [this.#registry]}
       return type === 'counter' ? new Counter(options) : new Gauge(options)

@@ -104,10 +104,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
   const options = {...given, onStep, env: {...given.env, log: waits.reading(given.env.log)}}
   const {config, env, roles, masterName, environment, process, servers = 1} = options
   const stack = new StartStack(env, onStep)
-  let fail: (error: CodedError) => void = () => {}
-  const failed = new Promise<CodedError>((resolve) => {
-    fail = resolve
-  })
+  const {promise: failed, resolve: fail} = Promise.withResolvers<CodedError>()
   try {
     const master = roles.includes('master') ? ownMaster(config, masterName) : null
     const tls = config.tls === null ? undefined : await nodeTls(env.disk, config.tls)

@@ -65,7 +65,7 @@ export class EtcdSupervisor {
   readonly failed: Promise<CodedError>
   wasStopped = false
   readonly #tls: EtcdTls | undefined
-  #fail: (error: CodedError) => void = () => {}
+  readonly #failure = Promise.withResolvers<CodedError>()
   #child: ChildProcess | null = null
   #command: readonly string[] = []
   #earlyDeaths = 0
@@ -84,9 +84,7 @@ export class EtcdSupervisor {
     // The child is this process's own, so a certificate for another address does not keep it from starting.
     this.#tls = tls && {...tls, verifiesHost: false, isOptional: false}
     this.endpoint = authorityOf(reachableHost(spec), spec.clientPort)
-    this.failed = new Promise((resolve) => {
-      this.#fail = resolve
-    })
+    this.failed = this.#failure.promise
   }
 
   /**
@@ -182,7 +180,7 @@ export class EtcdSupervisor {
       this.#earlyDeaths = clock.nowMs() - startedAtMs < earlyMs ? this.#earlyDeaths + 1 : 0
       log.error('etcd.exited', {name: this.spec.name, reason, lastWords: this.#lastMessage()})
       if (this.#earlyDeaths === earlyDeathsMax) {
-        this.#fail(this.#gaveUp(reason))
+        this.#failure.resolve(this.#gaveUp(reason))
         return
       }
       await clock.sleep(restartBackoffMs[this.#earlyDeaths] ?? 0, signal).catch(() => {})

@@ -13,7 +13,6 @@
 
 import {availableParallelism} from 'node:os'
 import type {PartitionId, SpaceId} from '../entity/ids.js'
-import {getOrMake} from '../entity/maps.js'
 import {everyPartition} from '../entity/partition-change.js'
 import type {HeldSpace, PartitionBytes, PartitionInfo, QuarantinedReplica, UnopenedReplica} from '../entity/report.js'
 import type {Registration} from '../entity/server.js'
@@ -331,7 +330,7 @@ export class Partitions {
   }
 
   #lifecycle(id: PartitionId): ReplicaLifecycle {
-    return getOrMake(this.#lifecycles, id, () => this.#newLifecycle(id))
+    return this.#lifecycles.getOrInsertComputed(id, () => this.#newLifecycle(id))
   }
 
   #newLifecycle(id: PartitionId): ReplicaLifecycle {

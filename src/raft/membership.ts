@@ -38,8 +38,7 @@ export type ChangeRefusal =
   | 'it changes nothing'
 
 export type ChangeDecision =
-  | {readonly allowed: true; readonly membership: Membership}
-  | {readonly allowed: false; readonly reason: ChangeRefusal}
+  {readonly allowed: true; readonly membership: Membership} | {readonly allowed: false; readonly reason: ChangeRefusal}
 
 export function membershipOf(voters: readonly NodeId[], learners: readonly NodeId[] = []): Membership {
   return {voters: sorted(voters), votersOutgoing: [], learners: sorted(learners), learnersNext: [], autoLeave: false}

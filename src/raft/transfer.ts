@@ -9,8 +9,7 @@ import {type Core, lastIndex, send, type Transfer} from './state.js'
 export type TransferRefusal = 'this node does not lead' | 'it leads already' | 'it is not a voter'
 
 export type TransferDecision =
-  | {readonly isAccepted: true}
-  | {readonly isAccepted: false; readonly reason: TransferRefusal}
+  {readonly isAccepted: true} | {readonly isAccepted: false; readonly reason: TransferRefusal}
 
 /** Begins a transfer; it replaces a transfer to another node that is in progress. */
 export function beginTransfer(core: Core, to: NodeId): TransferDecision {

@@ -5,8 +5,7 @@ import {type CodedError, toCodedError} from '../errors/coded-error.js'
 import {isReplaced} from './layout-changes.js'
 
 export type ItemOutcome<T> =
-  | {readonly partition: PartitionId; readonly answer: T}
-  | {readonly partition: PartitionId; readonly error: CodedError}
+  {readonly partition: PartitionId; readonly answer: T} | {readonly partition: PartitionId; readonly error: CodedError}
 
 /** An additional key in an answer to which some partitions did not contribute. It is absent if all of them answered. */
 export interface PartialFailure {

@@ -8,7 +8,7 @@
 import {parseTimestamp, renderDate} from '../entity/date.js'
 import type {Document} from '../entity/document.js'
 import type {PartitionId} from '../entity/ids.js'
-import {getOrMake, oncePer} from '../entity/maps.js'
+import {oncePer} from '../entity/maps.js'
 import {ownerOf, slotOf} from '../entity/slot.js'
 import type {Space} from '../entity/space.js'
 import {assert} from '../errors/assert.js'
@@ -93,7 +93,7 @@ export class Routing {
     const groups = new Map<PartitionId, PartitionGroup>()
     for (const [position, document] of documents.entries()) {
       const id = this.#placeOf(first + position, document, override)
-      const group = getOrMake(groups, id, () => ({documents: [], positions: []}))
+      const group = groups.getOrInsertComputed(id, () => ({documents: [], positions: []}))
       group.documents.push(document)
       group.positions.push(position)
     }

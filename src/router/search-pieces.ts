@@ -69,8 +69,7 @@ export async function* searchPieces(
     const {documents, ...failure} = await search(query)
     const hasSelected = documents.length > 0
     const lists = hasSelected ? documents : Array.from({length: query.queries}, () => [])
-    const texts: Buffer[] = []
-    for await (const text of jsonInSteps(lists, clock)) texts.push(Buffer.from(text))
+    const texts = await Array.fromAsync(jsonInSteps(lists, clock), (text) => Buffer.from(text))
     const length = texts.reduce((sum, text) => sum + text.length, 0)
     bytes += length
     bytesEach = Math.max(bytesEach, length / query.queries)

@@ -8,7 +8,6 @@
  * or that the server itself rejected it. A request is sent only after the other end has said that it is the node that is
  * meant. Everything that waits has a bound and a deadline.
  */
-import {getOrMake} from '../entity/maps.js'
 import {type DialEnv, type DialOptions, dial, notSent} from '../env/net/dial.js'
 import type {NodePlace} from '../env/net/introduction.js'
 import {answerFromWire} from './answer-codec.js'
@@ -60,6 +59,6 @@ export class RpcClient implements PsCaller {
 
   #peer({host, port, node}: NodePlace): Peer {
     const newPeer = () => new Peer(this.env, {host, port, node}, {...defaults, ...this.options})
-    return getOrMake(this.#peers, `${node}@${host}:${port}`, newPeer)
+    return this.#peers.getOrInsertComputed(`${node}@${host}:${port}`, newPeer)
   }
 }

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {timeNamed} from '../../src/admin/session/time-word.js'
 import {property} from '../harness/property.js'

@@ -9,7 +9,6 @@
 import {cp, mkdtemp, readFile, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {fileURLToPath} from 'node:url'
 import {parseArgs} from 'node:util'
 import {toLines} from '../check/history-lines.js'
 import {figuresLine, reportFigures} from '../harness/figures.js'
@@ -38,7 +37,7 @@ const length = options.rounds === undefined ? ['--minutes', options.minutes] : [
 async function main(): Promise<number> {
   const way = options.inside ? null : namespaces()
   if (way !== null) {
-    const again = [fileURLToPath(import.meta.url), '--inside', '--seed', options.seed, ...length]
+    const again = [import.meta.filename, '--inside', '--seed', options.seed, ...length]
     return runInside(way, [process.execPath, ...again, ...(options.plan === undefined ? [] : ['--plan', options.plan])])
   }
   // The first process of a namespace ignores signals for which it has no handler.

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {selectPath} from '../../src/cli/output/json-path.js'
 import {anyJson} from '../harness/json-values.js'

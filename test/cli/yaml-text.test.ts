@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {yamlText} from '../../src/cli/output/yaml-text.js'
 import {stringifyJson} from '../../src/entity/json.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {embeddedConfig, embeddedToml} from '../../src/config/embedded.js'
 import {loadConfig} from '../../src/config/load.js'

@@ -1,5 +1,5 @@
 /** Bitmaps agree with lists of rows. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {
   addRow,

@@ -1,5 +1,5 @@
 /** The meaning of conditions, without an engine. Bounds are compared with plain arithmetic. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {columnSpecsOf} from '../../src/engine/columns/column-spec.js'
 import {boundOf, type RangeOperator} from '../../src/engine/filter/bound.js'

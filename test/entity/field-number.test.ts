@@ -1,5 +1,5 @@
 /** The conversion of numbers from clients to the numeric field types. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {readDouble, readFloat, readInt, readLong} from '../../src/entity/field-number.js'
 import {property} from '../harness/property.js'

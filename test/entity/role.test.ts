@@ -1,5 +1,5 @@
 /** The privileges of a role that was granted several times. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {allows, type Privilege, privileges, resources, unionOf} from '../../src/entity/role.js'
 import {property} from '../harness/property.js'

@@ -8,7 +8,6 @@ import {execFile} from 'node:child_process'
 import {rm} from 'node:fs/promises'
 import {join} from 'node:path'
 import {setTimeout as delay} from 'node:timers/promises'
-import {fileURLToPath} from 'node:url'
 import {promisify} from 'node:util'
 import {ChaosCluster, type ChaosNode} from '../chaos/cluster.js'
 import {writeUntilFull} from '../chaos/disk-faults.js'
@@ -26,7 +25,7 @@ const cannotRun = 77
 async function main(): Promise<number> {
   if (process.argv[2] !== '--inside') {
     const way = namespaces()
-    return way === null ? cannotRun : runInside(way, [process.execPath, fileURLToPath(import.meta.url), '--inside'])
+    return way === null ? cannotRun : runInside(way, [process.execPath, import.meta.filename, '--inside'])
   }
   process.stdin.resume().once('end', () => process.exit(1))
   const machines = await privateMachines()

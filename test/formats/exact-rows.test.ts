@@ -1,9 +1,9 @@
 /** A file gives exactly its values, or is refused; and what an export writes is read again as it was. */
 import {Readable} from 'node:stream'
 import {gzipSync} from 'node:zlib'
-import fc from 'fast-check'
-import {parquetMetadata, type SchemaElement} from 'hyparquet'
-import {parquetWriteBuffer} from 'hyparquet-writer'
+import * as fc from 'fast-check'
+import {parquetMetadata} from 'hyparquet'
+import {parquetWriteBuffer, type SchemaElement} from 'hyparquet-writer'
 import {describe, expect, test} from 'vitest'
 import {cellReader} from '../../src/admin/topics/documents/cell-value.js'
 import {FieldType} from '../../src/entity/field.js'

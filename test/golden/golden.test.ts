@@ -13,8 +13,7 @@
  */
 import {cp, mkdtemp, readdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
-import {dirname, join} from 'node:path'
-import {fileURLToPath} from 'node:url'
+import {join} from 'node:path'
 import {crc32} from 'node:zlib'
 import {afterEach, describe, expect, it, type MockInstance, vi} from 'vitest'
 import {type Disk, systemDisk} from '../../src/env/disk.js'
@@ -25,7 +24,7 @@ import {whole} from '../ps/fixtures.js'
 import {idsIn, serverOn} from '../ps/one-server.js'
 import {writeOneServer} from './one-server-data.js'
 
-const here = dirname(fileURLToPath(import.meta.url))
+const here = import.meta.dirname
 const formats = (await readdir(here)).flatMap((name) => /^format-(?!.*cluster$)(.+)$/.exec(name)?.[1] ?? [])
 
 const roots: string[] = []

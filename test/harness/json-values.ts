@@ -1,5 +1,5 @@
 /** Arbitrary JSON values and edits, with few names and few values, so that two edits often conflict. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const name = fc.constantFrom('a', 'b', 'id', 'name', 'constructor', '__proto__')
 const scalar = fc.oneof(

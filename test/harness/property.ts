@@ -4,7 +4,7 @@
  *
  * PROPERTY_RUNS sets the number of values: few in `npm test`, a thousand in the deep layer, more in the soak layer.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {reportFigures} from './figures.js'
 import {testSeed} from './random.js'
@@ -29,23 +29,27 @@ export function property<Values extends [unknown, ...unknown[]]>(
   claim: (...values: Values) => unknown,
   {oneIn = 1}: PropertyOptions = {},
 ): void {
-  test(name, async () => {
-    const tried = fc.asyncProperty<Values>(...arbitraries, async (...values) => (await claim(...values)) !== false)
-    const details = await fc.check(tried, {numRuns: Math.ceil(runs / oneIn), ...replayed(replay)})
-    if (details.failed) throw new Error(await failure(details), {cause: details.errorInstance})
-    reportFigures('properties', {properties: 1, runs: details.numRuns})
-  })
+  const holds = async (values: Values) => (await claim(...values)) !== false
+  test(name, () =>
+    fc.assert(fc.property(fc.tuple<Values>(...arbitraries), holds), {
+      numRuns: Math.ceil(runs / oneIn),
+      ...replayed(replay),
+      plugins: [() => ({onAllRunsComplete: report})],
+    }),
+  )
 }
 
-function replayed(line: string | undefined): fc.Parameters<unknown> {
+function replayed(line: string | undefined): {seed: number; path?: string} {
   const [, seed, path] = /^(-?\d+):(.*)$/.exec(line ?? '') ?? []
   return seed === undefined || path === undefined ? {seed: testSeed()} : {seed: Number(seed), path}
 }
 
-async function failure<Values>(details: fc.RunDetails<Values>): Promise<string> {
+async function report<Values>(details: fc.RunDetails<[Values]>): Promise<void> {
+  if (!details.failed) return reportFigures('properties', {properties: 1, runs: details.numRuns})
   const {testPath = '', currentTestName = ''} = expect.getState()
   const file = testPath.slice(testPath.lastIndexOf('/test/') + 1)
-  const where = `${file} -t ${JSON.stringify(currentTestName.replaceAll(' > ', ' '))}`
+  const where = `${file} -t ${JSON.stringify(currentTestName)}`
   const line = `PROPERTY_REPLAY=${details.seed}:${details.counterexamplePath} npx vitest run ${where}`
-  return `${line}\n${await fc.asyncDefaultReportMessage(details)}`
+  const message = `${line}\nCounterexample: ${await fc.asyncStringify(details.counterexample?.[0])}`
+  throw new Error(message, {cause: details.errorInstance})
 }

@@ -1,5 +1,5 @@
 /** Arbitrary values of the types that replicas exchange and store. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {nodeId, partitionId} from '../../src/entity/ids.js'
 import type {Entry} from '../../src/raft/entry.js'
 import {type Membership, membershipOf} from '../../src/raft/membership.js'

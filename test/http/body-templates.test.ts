@@ -1,6 +1,6 @@
 /** Searches that differ only in their vector are read once. Each must be the request that it would be without that. */
 import {Buffer} from 'node:buffer'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {base64OfFloats} from '../../src/entity/base64-vector.js'
 import {FloatList} from '../../src/entity/float-list.js'

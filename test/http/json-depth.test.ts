@@ -1,5 +1,5 @@
 import {Buffer} from 'node:buffer'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {NumberRuns} from '../../src/http/json-depth.js'
 import {property} from '../harness/property.js'

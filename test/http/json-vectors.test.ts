@@ -1,6 +1,6 @@
 import {Buffer} from 'node:buffer'
 import {execFileSync} from 'node:child_process'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, onTestFinished, test, vi} from 'vitest'
 import {base64OfFloats} from '../../src/entity/base64-vector.js'
 import {FloatList} from '../../src/entity/float-list.js'

@@ -27,7 +27,7 @@ interface PackageJson {
 
 const json = async <T>(...path: string[]) => JSON.parse(await readFile(join(root, ...path), 'utf8')) as T
 const {version, engines, dependencies} = await json<PackageJson>('package.json')
-const {packages} = await json<{packages: LockedPackages}>('npm-shrinkwrap.json')
+const {packages} = await json<{packages: LockedPackages}>('package-lock.json')
 
 it('the package and all its dependencies support the oldest Node.js version in `engines`', async () => {
   const oldest = minVersion(engines.node) ?? ''

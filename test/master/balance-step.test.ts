@@ -1,8 +1,9 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {type NodeId, nodeId, partitionId} from '../../src/entity/ids.js'
 import type {ServerStats} from '../../src/entity/report.js'
 import {type BalanceView, faultIn, leaderStep, replicaStep, unrestIn} from '../../src/master/balance/balance-step.js'
+import {property} from '../harness/property.js'
 
 const nodes = [1, 2, 3, 4].map(nodeId)
 const noStats = new Map<NodeId, ServerStats>()
@@ -35,22 +36,20 @@ const spread = (held: readonly number[]) => {
   return Math.max(...counts) - Math.min(...counts)
 }
 
-test.each(['replicas', 'disk'] as const)('the steps for %s end, and keep replicas apart', (by) => {
-  const group = fc.tuple(fc.shuffledSubarray([1, 2, 3], {minLength: 2, maxLength: 2}), fc.nat(200))
-  fc.assert(
-    fc.property(fc.array(group, {maxLength: 12}), (drawn) => {
-      const [groups, sizes] = [drawn.map(([replicas]) => replicas), drawn.map(([, size]) => size)]
-      for (let steps = 0; ; steps++) {
-        const step = replicaStep(viewOf(groups), statsOf(groups, sizes), {by, antiAffinity: 0})
-        if (step === null) break
-        const replicas = groups[step.partition - 1] ?? []
-        expect([steps < 50, replicas.includes(step.from), replicas.includes(step.to)]).toEqual([true, true, false])
-        replicas[replicas.indexOf(step.from)] = step.to
-      }
-      if (by === 'replicas') expect(spread(groups.flat())).toBeLessThanOrEqual(1)
-    }),
-  )
-})
+const group = fc.tuple(fc.shuffledSubarray([1, 2, 3], {minLength: 2, maxLength: 2}), fc.nat(200))
+for (const by of ['replicas', 'disk'] as const) {
+  property(`the steps for ${by} end, and keep replicas apart`, [fc.array(group, {maxLength: 12})], (drawn) => {
+    const [groups, sizes] = [drawn.map(([replicas]) => replicas), drawn.map(([, size]) => size)]
+    for (let steps = 0; ; steps++) {
+      const step = replicaStep(viewOf(groups), statsOf(groups, sizes), {by, antiAffinity: 0})
+      if (step === null) break
+      const replicas = groups[step.partition - 1] ?? []
+      expect([steps < 50, replicas.includes(step.from), replicas.includes(step.to)]).toEqual([true, true, false])
+      replicas[replicas.indexOf(step.from)] = step.to
+    }
+    if (by === 'replicas') expect(spread(groups.flat())).toBeLessThanOrEqual(1)
+  })
+}
 
 test('a new server gets its share of each space, not all of the smallest', () => {
   const groups = Array.from({length: 24}, (_, at) => [(at % 3) + 1])

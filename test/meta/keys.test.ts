@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {backupTaskKinds} from '../../src/entity/backup.js'
 import {dbId, nodeId, partitionId, spaceId} from '../../src/entity/ids.js'

@@ -1,5 +1,5 @@
 /** Encoding and decoding of etcd's wire format, also for bytes that are not a message. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {encodeMessage, keyValueIn, MessageFault, ProtobufMessage} from '../../src/meta/protobuf.js'
 import {property} from '../harness/property.js'

@@ -2,7 +2,7 @@
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest'
 import {partitionId} from '../../src/entity/ids.js'
 import type {PartitionChangeState, Space} from '../../src/entity/space.js'

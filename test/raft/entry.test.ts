@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect} from 'vitest'
 import {entryBytes, withinBytes} from '../../src/raft/entry.js'
 import {property} from '../harness/property.js'

@@ -1,5 +1,5 @@
 /** The membership that each change leads to (thesis §4). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
 import {

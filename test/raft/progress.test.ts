@@ -1,5 +1,5 @@
 /** How the leader's record of a follower's progress changes from mode to mode. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {addInflight, emptyInflight, freeThrough, isFull} from '../../src/raft/inflight.js'
 import {

@@ -1,7 +1,7 @@
 /**
  * Compares majorities with a naive implementation: exhaustively for small sets of voters, at random for larger ones.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
 import {quorumIndex, type VoteResult, voteResult} from '../../src/raft/quorum.js'

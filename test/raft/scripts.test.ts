@@ -6,14 +6,13 @@
  * The commands are listed in `network/script.ts`.
  */
 import {readdirSync, readFileSync, writeFileSync} from 'node:fs'
-import {dirname, join} from 'node:path'
-import {fileURLToPath} from 'node:url'
+import {join} from 'node:path'
 import {describe, expect, test} from 'vitest'
 import {reportFigures} from '../harness/figures.js'
 import {Script} from './network/script.js'
 import {parseScript, printScript} from './network/script-text.js'
 
-const folder = join(dirname(fileURLToPath(import.meta.url)), 'scripts')
+const folder = join(import.meta.dirname, 'scripts')
 const files = readdirSync(folder).filter((name) => name.endsWith('.txt'))
 const isUpdating = process.env.UPDATE_SCRIPTS !== undefined
 

@@ -1,5 +1,5 @@
 /** Compares the term index of a log with the log itself. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import type {Entry} from '../../src/raft/entry.js'
 import {

@@ -1,5 +1,5 @@
 /** Rules that hold for any vote request, in any order (§5.2, §5.4.1; thesis §9.6). */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {nodeId} from '../../src/entity/ids.js'
 import {type Ballot, grantsVote, type Voter} from '../../src/raft/vote.js'

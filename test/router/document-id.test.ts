@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {readDocumentId} from '../../src/router/document-id.js'
 import {property} from '../harness/property.js'

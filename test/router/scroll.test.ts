@@ -1,5 +1,5 @@
 /** Scrolls through a space of a real cluster whose documents change meanwhile, and the cursors that it refuses. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {startEtcd, type TestEtcd} from '../harness/etcd.js'
 import {property} from '../harness/property.js'

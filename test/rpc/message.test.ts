@@ -1,5 +1,5 @@
 /** Messages between nodes are decoded as they were encoded. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {CodedError} from '../../src/errors/coded-error.js'
 import {type ErrorName, errorCodes} from '../../src/errors/codes.js'

@@ -31,8 +31,7 @@ export interface WriteResult {
 }
 
 export type ReadResult<T> =
-  | {readonly outcome: 'ok'; readonly code: 0; readonly found: T}
-  | {readonly outcome: 'rejected'; readonly code: number}
+  {readonly outcome: 'ok'; readonly code: 0; readonly found: T} | {readonly outcome: 'rejected'; readonly code: number}
 
 export interface SearchQuery {
   /** Null for a query, which selects documents by the filter alone. */

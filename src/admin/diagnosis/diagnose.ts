@@ -10,7 +10,6 @@
  * Reading order: `finding.ts`, any file of `faults/`, this file, then `health/`, `why/` and `doctor/`.
  */
 
-import {getOrMake} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
 import {misuse} from '../../errors/coded-error.js'
 import {exitCode} from '../../errors/codes.js'
@@ -116,7 +115,7 @@ export function diagnose(given: ClusterSnapshot, options: DiagnoseOptions = {}):
         shown++
       }
     }
-    const missing = check.needs.flatMap((kind) => getOrMake(gaps, kind, () => gapsOf(snapshot, kind)))
+    const missing = check.needs.flatMap((kind) => gaps.getOrInsertComputed(kind, () => gapsOf(snapshot, kind)))
     return {check, verdict: verdictOf(shown, missing), findings: shown, effects, gaps: missing}
   })
   const first = hasNoMaster(given) ? checks.filter(({isOfMasters}) => isOfMasters === true) : []

@@ -142,15 +142,7 @@ export function raftEvidence(raft: ObservedRaft | null): Evidence[] {
 }
 
 export type SourceKind =
-  | 'metadata'
-  | 'store'
-  | 'leases'
-  | 'masters'
-  | 'nodes'
-  | 'routers'
-  | 'disks'
-  | 'config'
-  | 'backups'
+  'metadata' | 'store' | 'leases' | 'masters' | 'nodes' | 'routers' | 'disks' | 'config' | 'backups'
 
 export const groups = ['partitions', 'metadata', 'nodes', 'resources', 'configuration'] as const
 export type CheckGroup = (typeof groups)[number]

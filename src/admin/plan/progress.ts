@@ -3,7 +3,6 @@
  * preconditions do not hold.
  */
 
-import {getOrMake} from '../../entity/maps.js'
 import {sameNodes} from '../../entity/partition.js'
 import {checkOf, findingsOf} from '../diagnosis/diagnose.js'
 import {subjectText} from '../diagnosis/finding.js'
@@ -65,7 +64,7 @@ export function unmet({verify}: Plan, snapshot: ClusterSnapshot): Message[] {
       }
       case 'cured': {
         const {code, subject} = expected
-        return getOrMake(found, code, subjectsOf).has(subject) ? say('verify.cured', {code, subject}) : null
+        return found.getOrInsertComputed(code, subjectsOf).has(subject) ? say('verify.cured', {code, subject}) : null
       }
       case 'record': {
         const {key, value} = expected

@@ -10,7 +10,6 @@ import {basename} from 'node:path'
 import type {Config, TlsConfig} from '../../config/config.js'
 import {requireConfig} from '../../config/loaded.js'
 import {parseJson} from '../../entity/json.js'
-import {getOrMake} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import type {NodeRequest} from '../../env/net/node-request.js'
@@ -97,7 +96,7 @@ export class Connections {
 
   #etcdClient<C extends EtcdClient>(name: string, load: () => Promise<new (at: EtcdStoreOptions, env: Env) => C>) {
     const open = () => Promise.all([this.#etcdAddress(), load()]).then(([at, Client]) => new Client(at, this.env))
-    return getOrMake(this.#etcdClients, name, open) as Promise<C>
+    return this.#etcdClients.getOrInsertComputed(name, open) as Promise<C>
   }
 
   /** The content of the target's snapshot file at a revision, or its latest content if `revision` is null. */

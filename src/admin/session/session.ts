@@ -12,7 +12,6 @@
 import {setMaxListeners} from 'node:events'
 import type {Config} from '../../config/config.js'
 import {isObject} from '../../entity/json.js'
-import {getOrMake} from '../../entity/maps.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import type {Env} from '../../env/env.js'
 import {type CodedError, notFound, refused} from '../../errors/coded-error.js'
@@ -133,7 +132,7 @@ export class Session {
 
   /** Reads the metadata as of a time, whatever the target says. Errors: USAGE, META_COMPACTED, NOT_FOUND. */
   readingAsOf(time: string): Promise<MetaReading> {
-    return getOrMake(this.#readingsByTime, time, () => this.#readingAsOf(time))
+    return this.#readingsByTime.getOrInsertComputed(time, () => this.#readingAsOf(time))
   }
 
   async #readingAsOf(time: string): Promise<MetaReading> {

@@ -5,7 +5,6 @@
 
 import {type NodeId, nodeId, type PartitionId, partitionId} from '../../entity/ids.js'
 import {isObject} from '../../entity/json.js'
-import {getOrMake} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import {everyPartition} from '../../entity/partition-change.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
@@ -88,10 +87,10 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
     change: null,
     replicas: new Map(),
   })
-  const draftOf = (id: PartitionId) => getOrMake(drafts, id, newDraft)
+  const draftOf = (id: PartitionId) => drafts.getOrInsertComputed(id, newDraft)
   const replicaOf = (id: PartitionId, node: NodeId): Mutable<ObservedReplica> => {
     const unknown = () => ({node, info: null, source: null, inServerRecord: false, onDisk: null, unopened: null})
-    return getOrMake(draftOf(id).replicas, node, unknown)
+    return draftOf(id).replicas.getOrInsertComputed(node, unknown)
   }
   readRecords(facts, draftOf, replicaOf)
   for (const [node, {value}] of facts.metadata.servers) {

@@ -3,7 +3,7 @@
 import {indexesOf} from '../../engine/space-indexes.js'
 import {isScalarIndexType} from '../../entity/field.js'
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {addTo, groupBy, tally} from '../../entity/maps.js'
+import {addTo, tally} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import {isBeingMade, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {type PartitionInfo, PartitionStatus} from '../../entity/report.js'
@@ -296,7 +296,7 @@ export function emptiedPartitions({metadata, partitions}: ClusterSnapshot): Read
   const emptied = new Map<PartitionId, number>()
   for (const {value: space} of metadata.spaces.values()) {
     if (isBeingCreated(space) || partitionChangeUnderWay(space) !== null) continue
-    for (const range of groupBy(space.partitions, ({name}) => name).values()) {
+    for (const range of Map.groupBy(space.partitions, ({name}) => name).values()) {
       const counts = range.map(({id}) => ({id, documents: docsIn(partitions.get(id))}))
       const known = counts.flatMap(({documents}) => documents ?? [])
       const average = Math.round(known.reduce((sum, count) => sum + count, 0) / Math.max(1, known.length - 1))

@@ -1,6 +1,5 @@
 /** The spaces that the metadata lacks, or has with older fields, as their servers have stored them. */
 import type {NodeId, PartitionId} from '../../entity/ids.js'
-import {groupBy} from '../../entity/maps.js'
 import {type Partition, sameNodes} from '../../entity/partition.js'
 import {everyPartition, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import type {PendingPartition} from '../../entity/removal.js'
@@ -27,7 +26,7 @@ export function storedSpaces({nodes}: Pick<ClusterSnapshot, 'nodes'>): StoredSpa
   const reports = [...nodes].flatMap(([node, answer]) =>
     answer.answered ? (answer.value.otherSpaces ?? []).map((held) => ({node, ...held})) : [],
   )
-  return [...groupBy(reports, ({space}) => space.id).values()].map((copies) => {
+  return [...Map.groupBy(reports, ({space}) => space.id).values()].map((copies) => {
     const {space} = copies.reduce((one, other) => (other.space.version > one.space.version ? other : one))
     // A partition that a change is making stores a record that lists it already.
     const made = new Set(partitionChangeUnderWay(space)?.partitions.map(({id}) => id))

@@ -11,11 +11,9 @@ export class StopSignals {
   #exitsAtOnce = true
   #isAskedToRestart = false
   #isSignalled = false
-  #resolveFirst: (name: string) => void = () => {}
+  readonly #first = Promise.withResolvers<string>()
   /** Resolves with the name of the first signal. */
-  readonly first = new Promise<string>((resolve) => {
-    this.#resolveFirst = resolve
-  })
+  readonly first = this.#first.promise
 
   constructor() {
     for (const name of names) process.on(name, this.#onSignal)
@@ -28,7 +26,7 @@ export class StopSignals {
   /** Stops the node as the first signal does. */
   askForRestart(): void {
     this.#isAskedToRestart = true
-    this.#resolveFirst('rolling restart')
+    this.#first.resolve('rolling restart')
   }
 
   /** Whether the node is to start again. A signal before or during its stop takes precedence. */
@@ -49,6 +47,6 @@ export class StopSignals {
     }
     this.#exitsAtOnce = true
     this.#isSignalled = true
-    this.#resolveFirst(name)
+    this.#first.resolve(name)
   }
 }

@@ -6,7 +6,6 @@
 import {spawn} from 'node:child_process'
 import {once} from 'node:events'
 import {nearestName} from '../../config/nearest.js'
-import {groupBy} from '../../entity/maps.js'
 import {sentence} from '../../entity/sentence.js'
 import {writePrivately} from '../../env/files/private-file.js'
 import {childEnvironment} from '../../env/process/child-environment.js'
@@ -78,7 +77,10 @@ export const stages: Readonly<Record<string, Stage>> = {
       const [name, {get}] = columnNamed(text.replace(/^by\s+/, ''), rows, view)
       const values = rows.map((row) => get(row) ?? null)
       const count = name === 'count' ? 'rows' : 'count'
-      const groups = [...groupBy(values, jsonText).values()].map((same) => ({[name]: same[0], [count]: same.length}))
+      const groups = [...Map.groupBy(values, jsonText).values()].map((same) => ({
+        [name]: same[0],
+        [count]: same.length,
+      }))
       return withNewColumns(shown, [name, count], groups)
     },
   },
@@ -163,7 +165,7 @@ function grep(shown: ShownResult, written: string): ShownResult {
 /** Errors: USAGE for an invalid regular expression. */
 function matcher(pattern: string, switches: string): (text: string) => boolean {
   const wants = !switches.includes('v')
-  const source = switches.includes('E') ? pattern : pattern.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+  const source = switches.includes('E') ? pattern : RegExp.escape(pattern)
   try {
     const expression = new RegExp(source, switches.includes('i') ? 'imu' : 'mu')
     return (text) => expression.test(text) === wants

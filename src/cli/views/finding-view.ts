@@ -4,7 +4,6 @@ import {type Check, type Finding, findingText, type Severity, subjectText} from 
 import {type Catalogue, messageText, texts} from '../../admin/messages/message.js'
 import {isRepairable} from '../../admin/plan/repair.js'
 import type {MuteRow} from '../../admin/topics/meta/mute-finding.js'
-import {getOrMake} from '../../entity/maps.js'
 import {sentence, type Text} from '../../entity/sentence.js'
 import {fieldColumns, type Tone, tonedColumn, type View, viewOf, wideColumns} from '../output/view.js'
 
@@ -50,7 +49,7 @@ export function gapLines({results, muted}: Diagnosis, {isComplete = true} = {}):
       // The check was not skipped: that a whole source is missing may be its finding.
       if (verdict === 'found' && gap.subject === null && gap.flag === undefined) continue
       const text = String(gapText(gap, ''))
-      getOrMake(byText, text, () => ({gap, codes: []})).codes.push(check.code)
+      byText.getOrInsertComputed(text, () => ({gap, codes: []})).codes.push(check.code)
     }
   }
   const lines = [...byText.values()].map(({gap, codes}) => gapText(gap, isComplete ? codes.join(', ') : firstOf(codes)))

@@ -2,7 +2,6 @@
  * Limits the searches that workers have at once. Short and long ones wait apart, so that a short one never waits for the end of a
  * long one: it shares a worker with it, if no other is free.
  */
-import {getOrMake} from '../../entity/maps.js'
 import {type Caller, type EngineReader, ReadTurns} from '../read-turns.js'
 import {slots} from './mailbox.js'
 import type {TaskOptions} from './runtime.js'
@@ -48,6 +47,6 @@ export class SearchQueue {
   /** Only a large request makes so many searches that its turns are worth counting. */
   #readerOf(caller: Caller | null): EngineReader {
     if (caller?.share === undefined) return {caller, turns: 0}
-    return getOrMake(this.#readers, caller, () => ({caller, turns: 0}))
+    return this.#readers.getOrInsertComputed(caller, () => ({caller, turns: 0}))
   }
 }

@@ -4,7 +4,6 @@
  */
 
 import type {FieldValue, Filter} from '../../entity/document.js'
-import {getOrMake} from '../../entity/maps.js'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import type {RowSet} from '../bitmap.js'
 import type {SegmentColumn} from '../columns/column.js'
@@ -121,7 +120,7 @@ export class OpenSegment extends Part {
   }
 
   textIndex(column: TextColumnSpec): TextIndex | null {
-    return getOrMake(this.#byText, column, () => {
+    return this.#byText.getOrInsertComputed(column, () => {
       const reader = this.indexFor(textIndexKey(column))?.held?.reader
       return reader instanceof TextIndex ? reader : null
     })
@@ -132,7 +131,7 @@ export class OpenSegment extends Part {
   }
 
   #ofField(field: VectorField) {
-    return getOrMake(this.#byField, field, () => {
+    return this.#byField.getOrInsertComputed(field, () => {
       const reader = this.indexFor(vectorIndexKey(field))?.held?.reader
       const vectors = segmentVectors(this.documents.file, field, this.count)
       return {vectors, index: reader instanceof VectorIndex ? reader : null}

@@ -6,7 +6,6 @@
 import type {FieldValue, Filter, StoredDocument} from '../../entity/document.js'
 import {FieldType} from '../../entity/field.js'
 import {firstReached} from '../../entity/first-at-least.js'
-import {getOrMake} from '../../entity/maps.js'
 import {assert} from '../../errors/assert.js'
 import type {RowSet} from '../bitmap.js'
 import {type ColumnSpec, defaultValueOf, type TextColumnSpec} from '../columns/column-spec.js'
@@ -162,7 +161,7 @@ export class Tail extends Part {
       const text = this.value(field, row)
       return typeof text === 'string' ? text : null
     }
-    return getOrMake(this.#texts, key, () => new TailTexts(textOf, analyser))
+    return this.#texts.getOrInsertComputed(key, () => new TailTexts(textOf, analyser))
   }
 
   /** Keeps the segment to which this tail was flushed for as long as somebody holds the tail. */

@@ -5,7 +5,6 @@
 
 import {createRequire} from 'node:module'
 import type {AnalyserName} from '../../entity/field.js'
-import {getOrMake} from '../../entity/maps.js'
 import {cutWords, textWords, withoutAccents, wordMax} from './text-words.js'
 
 export interface Analyser {
@@ -20,7 +19,7 @@ const known = new Map<AnalyserName, Analyser>([
 ])
 
 export function analyserNamed(name: AnalyserName): Analyser {
-  return getOrMake(known, name, () => standardAnalyser(name === 'standard' ? (word) => word : stemmerOf(name)))
+  return known.getOrInsertComputed(name, () => standardAnalyser(name === 'standard' ? (word) => word : stemmerOf(name)))
 }
 
 function stemmerOf(language: string): (word: string) => string {

@@ -2,8 +2,7 @@
  * The memory that this process may use, and how much of it is free. All memory checks and reports use this interface.
  *
  * Memory counts as used only if the system cannot reclaim it. The page cache grows until it fills any limit, and is reclaimed on
- * demand. `process.availableMemory()` counts it as used in a control group, and on macOS, where the libuv of Node.js 20 reports
- * only completely unused pages.
+ * demand. `process.availableMemory()` counts it as used in a control group.
  */
 import {readFileSync} from 'node:fs'
 import {freemem, totalmem} from 'node:os'

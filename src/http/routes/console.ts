@@ -9,7 +9,6 @@
 import {promisify} from 'node:util'
 import {gzip} from 'node:zlib'
 import type {Account} from '../../entity/account.js'
-import {getOrMake} from '../../entity/maps.js'
 import type {Router} from '../../router/router.js'
 import type {App} from '../app.js'
 import {jsonContentType} from '../exchange.js'
@@ -55,7 +54,7 @@ const compressFromBytes = 2_000
 
 export function consoleRoutes(app: App, {proxy}: Pick<Router, 'proxy'>, console: Console): void {
   const packed = new Map<string, Promise<Uint8Array>>()
-  const pack = ({tag, bytes}: ConsoleFile) => getOrMake(packed, tag, () => compress(bytes, {level: 9}))
+  const pack = ({tag, bytes}: ConsoleFile) => packed.getOrInsertComputed(tag, () => compress(bytes, {level: 9}))
   const file = (nameOf: (params: Readonly<Record<string, string>>) => string) => async (request: RouteRequest) => {
     const found = await console.file(nameOf(request.params))
     if (found === null) return new RawReply(404, '404 page not found', 'text/plain')

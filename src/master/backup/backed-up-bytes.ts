@@ -1,7 +1,6 @@
 /** Polls the partitions of a backup for the bytes stored so far, and reports the sum as the task's progress. */
 
 import {nodeId, type PartitionId} from '../../entity/ids.js'
-import {groupBy} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import type {Call, Dependencies} from '../dependencies.js'
 import {callServer, onEach, reportTimeoutMs} from '../servers/partition-servers.js'
@@ -44,7 +43,7 @@ export class BackedUpBytes {
   async #show(call: Call): Promise<void> {
     for (;;) {
       const {partitions} = this.dependencies.view
-      const byLeader = groupBy(this.#left, (id) => nodeId(partitions.get(id)?.leader_name ?? 0))
+      const byLeader = Map.groupBy(this.#left, (id) => nodeId(partitions.get(id)?.leader_name ?? 0))
       await onEach([...byLeader], async ([node, partitionIds]) => {
         const request = {partitionIds, detail: false}
         const answer = await callServer(this.dependencies, node, 'partitionInfo', request, call, reportTimeoutMs)

@@ -64,10 +64,8 @@ export class EmbeddedStore implements MetaStore {
   readonly #server: GrpcServer | null
 
   constructor(options: EmbeddedOptions, env: MvccEnv) {
-    let fail: (error: CodedError) => void = () => {}
-    this.failed = new Promise((resolve) => {
-      fail = resolve
-    })
+    const {promise, resolve: fail} = Promise.withResolvers<CodedError>()
+    this.failed = promise
     this.#mvcc = new MvccStore(env, {...defaults, ...options}, (reason) => {
       const detail = `cannot write metadata to ${options.directory}: ${reason instanceof Error ? reason.message : reason}`
       env.log.error('meta.embedded.failed', {detail})

@@ -2,7 +2,6 @@
 import {parseTimestamp} from '../../entity/date.js'
 import type {Document} from '../../entity/document.js'
 import type {PartitionId} from '../../entity/ids.js'
-import {getOrMake} from '../../entity/maps.js'
 import type {Partition} from '../../entity/partition.js'
 import {ownerByHash, partitionChangeUnderWay} from '../../entity/partition-change.js'
 import {rangeParts} from '../../entity/partition-rule.js'
@@ -43,7 +42,7 @@ export function copyShares(space: Space, source: PartitionId, copied: CopyShare)
     for (const part of parts) {
       const owner = part.ownerOf(id)
       if (owner === undefined) throw new CodedError('PARTITION_NO_LEADER', `partition:[${source}]`, {retryable: true})
-      const share = getOrMake(shares, owner, () => ({documents: [], gone: []}))
+      const share = shares.getOrInsertComputed(owner, () => ({documents: [], gone: []}))
       if (document !== null && part === own) share.documents.push(document)
       else share.gone.push(id)
     }

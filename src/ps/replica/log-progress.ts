@@ -1,5 +1,4 @@
 import type {NodeId} from '../../entity/ids.js'
-import {getOrMake} from '../../entity/maps.js'
 import type {RaftReport} from '../../raft/status.js'
 
 /** Detects that a log index of a replica has stalled although entries are pending, for example because a disk is full. */
@@ -28,7 +27,7 @@ export class FollowerProgress {
     const behind = members.filter(({node, match}) => match < commit && voters.includes(node))
     for (const node of this.#progress.keys()) if (!behind.some((one) => one.node === node)) this.#progress.delete(node)
     return behind.flatMap(({node, match}) => {
-      const progress = getOrMake(this.#progress, node, () => new LogProgress(followerStalledMs))
+      const progress = this.#progress.getOrInsertComputed(node, () => new LogProgress(followerStalledMs))
       return progress.isStalled({index: match, lag: commit - match}, nowMs) ? [node] : []
     })
   }

@@ -4,7 +4,6 @@
  */
 
 import type {PartitionId} from '../../entity/ids.js'
-import {groupBy} from '../../entity/maps.js'
 import type {QuarantinedData} from '../../entity/report.js'
 import {refused} from '../../errors/coded-error.js'
 import {Scrubber} from '../checkpoint/scrubber.js'
@@ -68,7 +67,7 @@ export class Maintenance {
   async measure(): Promise<void> {
     this.#measuredAt = this.host.env.clock.nowMs()
     // Each directory by itself, because one may be gone.
-    const measuring = [...groupBy(this.kept.opened(), ({files}) => files.root)].map(async ([root, partitions]) => {
+    const measuring = [...Map.groupBy(this.kept.opened(), ({files}) => files.root)].map(async ([root, partitions]) => {
       const exhausted = await isOutOfResources(this.host, root)
       for (const partition of partitions.filter(({stopped}) => !stopped)) {
         partition.settings.measured(exhausted)
@@ -173,7 +172,7 @@ export class Maintenance {
   async #followSettings(): Promise<void> {
     this.#settingsDueAt = Infinity
     const serving = this.kept.opened().filter(({stopped}) => !stopped)
-    for (const partitions of groupBy(serving, ({space}) => space.id).values()) {
+    for (const partitions of Map.groupBy(serving, ({space}) => space.id).values()) {
       // A replica may have stopped while earlier spaces were read, and `space` throws then.
       const space = partitions.find(({stopped}) => !stopped)?.space
       const reading = space && this.host.settingsOf?.(space)

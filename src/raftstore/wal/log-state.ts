@@ -2,7 +2,6 @@
  * The log's state in memory: its segments and its groups. Only records change it, in the order in which they are on
  * disk: when they have become durable, and again when they are read after a restart.
  */
-import {getOrMake} from '../../entity/maps.js'
 import {assert, unreachable} from '../../errors/assert.js'
 import type {StoredHardState} from '../log.js'
 import type {FooterEntry} from './footer.js'
@@ -17,7 +16,7 @@ export class LogState {
   readonly segments = new Map<number, Segment>()
 
   group(id: number): GroupState {
-    return getOrMake(this.groups, id, () => new GroupState(id, (sequence) => this.#release(sequence)))
+    return this.groups.getOrInsertComputed(id, () => new GroupState(id, (sequence) => this.#release(sequence)))
   }
 
   /** Settles the groups, up to the first that needs an entry which no segment holds. Describes that fault, if any. */

@@ -23,7 +23,6 @@
  * (memory); scan, recovery (restart); wal-group, reader; this file; survey, open-shared-log (a damaged log).
  */
 import {type PartitionId, partitionId} from '../../entity/ids.js'
-import {getOrMake} from '../../entity/maps.js'
 import {nextTurn, type Timer} from '../../env/clock.js'
 import {isDiskFull} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
@@ -123,7 +122,7 @@ export class WriteAheadLog implements SharedLog {
 
   group(id: PartitionId): WalGroup {
     const access = {state: () => this.#state, write: (records: readonly WalRecord[]) => this.#enqueue(records)}
-    return getOrMake(this.#handles, id, () => new WalGroup(id, access))
+    return this.#handles.getOrInsertComputed(id, () => new WalGroup(id, access))
   }
 
   groups(): readonly PartitionId[] {

@@ -2,7 +2,7 @@
 import {mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, onTestFinished, test} from 'vitest'
 import type {BuiltDocument} from '../../../src/admin/topics/documents/document-builder.js'
 import {OrderedUpserts} from '../../../src/admin/topics/documents/ordered-upserts.js'

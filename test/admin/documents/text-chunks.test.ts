@@ -1,7 +1,7 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {textChunks} from '../../../src/admin/topics/documents/text/text-chunks.js'
-import {testSeed} from '../../harness/random.js'
+import {property} from '../../harness/property.js'
 
 test.each([
   ['levels', 'x\n# A\na\n## B ##\nb\n## C#\nc\n# D\nd', ['1 ', '2 A', '4 A > B', '6 A > C#', '8 D']],
@@ -26,16 +26,13 @@ test('a long section is cut after paragraphs, or else after sentences', () => {
   expect(textChunks('这是一个句子。'.repeat(100), true).map(({text}) => text.at(-1))).toEqual(['。', '。', '。'])
 })
 
-test('chunks are short, lose nothing, and begin on their line', () => {
-  const parts = fc.constantFrom('\n', '\n\n', '# h\n', '```\n', 'a. ', 'word '.repeat(90), '😀'.repeat(400), '---\n')
-  const check = (all: string[]) => {
-    const text = all.join('')
-    const chunks = textChunks(text, true)
-    expect(chunks.flatMap((chunk) => chunk.text.match(/\S/gu)).join('')).toBe(text.replace(/\s/g, ''))
-    for (const chunk of chunks) {
-      expect(Buffer.byteLength(chunk.text)).toBeLessThan(1_200)
-      expect(text.split('\n')[chunk.line - 1]).toContain(chunk.text.split('\n')[0])
-    }
+const parts = fc.constantFrom('\n', '\n\n', '# h\n', '```\n', 'a. ', 'word '.repeat(90), '😀'.repeat(400), '---\n')
+property('chunks are short, lose nothing, and begin on their line', [fc.array(parts, {maxLength: 40})], (all) => {
+  const text = all.join('')
+  const chunks = textChunks(text, true)
+  expect(chunks.flatMap((chunk) => chunk.text.match(/\S/gu)).join('')).toBe(text.replace(/\s/g, ''))
+  for (const chunk of chunks) {
+    expect(Buffer.byteLength(chunk.text)).toBeLessThan(1_200)
+    expect(text.split('\n')[chunk.line - 1]).toContain(chunk.text.split('\n')[0])
   }
-  fc.assert(fc.property(fc.array(parts, {maxLength: 40}), check), {seed: testSeed()})
 })

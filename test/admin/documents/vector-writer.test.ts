@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {asArray, vectorArray, vectorBase64} from '../../../src/admin/topics/documents/vector-writer.js'
 import {property} from '../../harness/property.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {hasMarks, mergedText} from '../../../src/admin/topics/meta/three-way.js'
 import {parseJson, stringifyJson} from '../../../src/entity/json.js'

@@ -2,7 +2,7 @@
  * Common command lines are parsed without the command line library (oclif). The result must be the same as with the
  * library.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test, vi} from 'vitest'
 import IdsNext from '../../../commands/ids/next.js'
 import MetaPut from '../../../commands/meta/put.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, test} from 'vitest'
 import {parseLine, splitWords} from '../../../src/cli/repl/line.js'
 import {property} from '../../harness/property.js'

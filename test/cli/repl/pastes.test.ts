@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect, test} from 'vitest'
 import {inOneLine, pastedLines} from '../../../src/cli/repl/pastes.js'
 import {property} from '../../harness/property.js'

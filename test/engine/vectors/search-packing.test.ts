@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect} from 'vitest'
 import {Mailbox, type Slot} from '../../../src/engine/runtime/mailbox.js'
 import type {SearchTerms} from '../../../src/engine/vectors/query-search.js'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect, it} from 'vitest'
 import {FrameParser, frameBytesMax, frameHeaderBytes, writeFrameHeader} from '../../../src/env/net/frame.js'
 import {property} from '../../harness/property.js'

@@ -1,5 +1,5 @@
 /** A backup returns what was backed up, or is refused as incomplete. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {Keys} from '../../../src/meta/keys.js'
 import {backupLines, readMetaBackup} from '../../../src/meta/offline/meta-backup.js'

@@ -1,5 +1,5 @@
 /** The form in which the log stores entries. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {decodeEntry, encodeEntry} from '../../../src/raftstore/group/entry-payload.js'
 import {property} from '../../harness/property.js'

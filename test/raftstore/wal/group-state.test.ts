@@ -1,5 +1,5 @@
 /** Compares the state that is kept of a group's log with the log itself. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {expect} from 'vitest'
 import {EntryPositions} from '../../../src/raftstore/wal/entry-positions.js'
 import {GroupState} from '../../../src/raftstore/wal/group-state.js'
@@ -34,9 +34,7 @@ property('a list of positions allows removal at both ends', [moves], (all) => {
 })
 
 type Step =
-  | {readonly append: number; readonly term: number}
-  | {readonly cutFrom: number}
-  | {readonly cutThrough: number}
+  {readonly append: number; readonly term: number} | {readonly cutFrom: number} | {readonly cutThrough: number}
 const step: fc.Arbitrary<Step> = fc.oneof(
   {weight: 6, arbitrary: fc.record({append: fc.nat(3), term: fc.nat(2)})},
   {weight: 1, arbitrary: fc.record({cutFrom: fc.nat(6)})},

@@ -1,5 +1,5 @@
 /** What can be read from a segment that is complete, cut off or damaged. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {describe, expect} from 'vitest'
 import {
   decodeFooter,

@@ -1,4 +1,3 @@
-import {groupBy} from '../../../entity/maps.js'
 import {texts} from '../../messages/message.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
 import {servingPartitions} from '../../snapshot/replica-facts.js'
@@ -19,7 +18,7 @@ export const vc121 = doctorCheck({
     const name = labelNames[snapshot.settings.antiAffinity]
     if (name === null) return
     for (const observed of servingPartitions(snapshot)) {
-      const byLabel = groupBy(intendedReplicas(observed), (node) => labelOf(snapshot, node))
+      const byLabel = Map.groupBy(intendedReplicas(observed), (node) => labelOf(snapshot, node))
       const shared = [...byLabel].find(([label, nodes]) => label !== '' && nodes.length > 1)
       if (shared === undefined) continue
       const [label, nodes] = shared

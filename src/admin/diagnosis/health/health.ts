@@ -8,7 +8,6 @@
  */
 
 import type {NodeId, PartitionId} from '../../../entity/ids.js'
-import {getOrMake} from '../../../entity/maps.js'
 import {exitCode} from '../../../errors/codes.js'
 import {elapsedText, type Message, texts} from '../../messages/message.js'
 import {otherSignkey} from '../../snapshot/answer.js'
@@ -193,7 +192,7 @@ function countPartitions(snapshot: ClusterSnapshot): PartitionCount {
     if (observed.isRemoved) continue
     const health = partitionHealth(observed, snapshot)
     byState[health.state]++
-    const group = groupOf(observed, health) ?? getOrMake(ids, health.state, () => [])
+    const group = groupOf(observed, health) ?? ids.getOrInsertComputed(health.state, () => [])
     group.push(observed.id)
     // A partition that is being created does not serve yet, and an orphan never will.
     if (!isServing(observed) && damagedSpaceOf(observed, snapshot.metadata) === null) continue

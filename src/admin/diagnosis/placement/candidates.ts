@@ -1,7 +1,6 @@
 /** Finds the servers that may take a replica, best first, by the rules of placement. */
 
 import type {NodeId} from '../../../entity/ids.js'
-import {getOrMake} from '../../../entity/maps.js'
 import type {Server} from '../../../entity/server.js'
 import {type AntiAffinity, eligibleServers} from '../../../master/spaces/placement.js'
 import {type ClusterSnapshot, serverOf} from '../../snapshot/cluster-snapshot.js'
@@ -78,7 +77,7 @@ export class Candidates {
   #eligibleFor({listing}: ObservedPartition): readonly Server[] {
     if (listing === null) return []
     const {resource_name: resourceName, db_id: db} = listing.space.value
-    return getOrMake(this.#eligible, `${db} ${resourceName}`, () => {
+    return this.#eligible.getOrInsertComputed(`${db} ${resourceName}`, () => {
       const {servers, dbs, cordons} = this.snapshot.metadata
       const live = [...servers].map(([name, {value}]) => ({...value, name}))
       const dbServers = dbs.get(db)?.value.ps ?? []

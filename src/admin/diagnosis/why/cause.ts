@@ -1,6 +1,6 @@
 /** Turns the findings of the diagnosis into trees of causes. */
 
-import {groupBy, oncePer} from '../../../entity/maps.js'
+import {oncePer} from '../../../entity/maps.js'
 import {messageText} from '../../messages/message.js'
 import {canRun} from '../../session/product/capabilities.js'
 import {productOf} from '../../session/product/product.js'
@@ -15,7 +15,7 @@ type LinkedFinding = Finding & Links
 const bySubject = oncePer((snapshot: ClusterSnapshot) => {
   const {findings, muted, links} = diagnose(snapshot)
   const linked = [...findings, ...muted].map((finding): LinkedFinding => ({...links.get(finding), ...finding}))
-  return groupBy(linked, ({subject}) => subjectText(subject))
+  return Map.groupBy(linked, ({subject}) => subjectText(subject))
 })
 
 /** The findings about a subject, the worst first, and after them the muted ones. */

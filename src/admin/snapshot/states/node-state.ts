@@ -101,14 +101,7 @@ function isReturning(id: NodeId, snapshot: ClusterSnapshot): boolean {
  * - `storeFull`: it answers, but cannot register, because etcd is full.
  */
 export type Absence =
-  | 'ended'
-  | 'starting'
-  | 'displaced'
-  | 'expired'
-  | 'stuck'
-  | 'unresponsive'
-  | 'withoutLease'
-  | 'storeFull'
+  'ended' | 'starting' | 'displaced' | 'expired' | 'stuck' | 'unresponsive' | 'withoutLease' | 'storeFull'
 
 export function absenceOf(id: NodeId, snapshot: ClusterSnapshot): Absence | null {
   const {metadata, nodes, failedNodes} = snapshot

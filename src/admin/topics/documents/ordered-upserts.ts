@@ -4,7 +4,6 @@
  * A batch waits for the earlier ones that have one of its ids. No request has an id twice, because a router gives all documents
  * with one id the result of the last.
  */
-import {groupBy} from '../../../entity/maps.js'
 import type {BuiltDocument} from './document-builder.js'
 import type {RefusedDocument, UpsertCalls} from './upsert-calls.js'
 
@@ -25,7 +24,7 @@ export class OrderedUpserts {
   }
 
   async #inRounds(documents: readonly BuiltDocument[]): Promise<RefusedDocument[]> {
-    const waiting = groupBy(documents, ({id}) => id)
+    const waiting = Map.groupBy(documents, ({id}) => id)
     const refused: RefusedDocument[] = []
     while (waiting.size > 0) {
       const round = [...waiting.values()].flatMap((rows) => rows[lastAlike(rows)] ?? [])

@@ -4,7 +4,6 @@
  * `01/02/2024` is 1 February or 2 January; `DateOrder` decides.
  */
 import {parseDate, renderDate} from '../../../entity/date.js'
-import {getOrMake} from '../../../entity/maps.js'
 
 export type DateOrder = 'dmy' | 'mdy'
 
@@ -78,7 +77,7 @@ function monthNamed(name = ''): string | undefined {
   // Some languages inflect the month after a day: marzec, 15 marca.
   const forms = [{month: 'long'}, {day: 'numeric', month: 'long'}] as const
   const namesIn = (language: string) => forms.map((form) => new Date(2024, at, 15).toLocaleString(language, form))
-  const names = getOrMake(namesOfMonths, at, () => plain(languages.flatMap(namesIn).join(' ')))
+  const names = namesOfMonths.getOrInsertComputed(at, () => plain(languages.flatMap(namesIn).join(' ')))
   return names.includes(plain(name)) ? String(at + 1) : undefined
 }
 

@@ -3,7 +3,6 @@
  * but servers of this program log them and provide their logs. A server with a log level above `info` provides none.
  */
 import type {NodeId} from '../../../entity/ids.js'
-import {getOrMake} from '../../../entity/maps.js'
 import type {LogLine, LogPosition} from '../../../env/process/log-lines.js'
 import type {NodeAddress} from '../../session/node-calls.js'
 import type {Session} from '../../session/session.js'
@@ -27,7 +26,7 @@ export async function* roleEvents(session: Session, signal: AbortSignal): AsyncG
   const readers = new Map<NodeId, Reader>()
   let servers: readonly NodeAddress[] = []
   const newEvents = async (address: NodeAddress): Promise<ClusterEvent[]> => {
-    const reader = getOrMake(readers, address.id, () => ({position: null, roundsToSkip: 0}))
+    const reader = readers.getOrInsertComputed(address.id, () => ({position: null, roundsToSkip: 0}))
     if (reader.roundsToSkip > 0) {
       reader.roundsToSkip -= 1
       return []

@@ -105,8 +105,7 @@ async function recordsOf(
   takenAt: string,
   more: Readonly<Record<string, unknown>> = {},
 ): Promise<Taken> {
-  const lines: string[] = []
-  for await (const line of backupLines(meta, takenAt, more)) lines.push(line)
+  const lines = await Array.fromAsync(backupLines(meta, takenAt, more))
   // The first and the last line are not keys.
   const keys = lines.length - 2
   if (keys === 0) throw noMetadata(meta)

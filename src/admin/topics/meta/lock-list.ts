@@ -24,8 +24,7 @@ export interface LockRow extends Pick<KeyValue, 'key' | 'lease' | 'modRevision'>
 
 /** `store` is null for a file or an old revision, because leases exist only in a live store. */
 export async function listLocks(meta: MetaReading, store: ObservedStore | null): Promise<Listing<LockRow>> {
-  const rows: LockRow[] = []
-  for await (const kv of meta.scan(meta.keys.lockPrefix)) rows.push(await lockRow(meta, kv, store))
+  const rows = await Array.fromAsync(meta.scan(meta.keys.lockPrefix), (kv) => lockRow(meta, kv, store))
   const warnings =
     store === null && rows.length > 0 ? ['cannot tell whether the lock is held: that needs a running etcd'] : []
   return {rows, source: sourceOf(meta), warnings}

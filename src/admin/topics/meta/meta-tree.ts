@@ -1,5 +1,4 @@
 /** The keys of a cluster as a tree, with the number of keys and bytes in each branch. */
-import {getOrMake} from '../../../entity/maps.js'
 import {sentence} from '../../../entity/sentence.js'
 import {notFound} from '../../../errors/coded-error.js'
 import {type MetaReading, sourceOf} from '../../../meta/reading.js'
@@ -51,7 +50,7 @@ function add(node: Node, [part, ...rest]: readonly string[], bytes: number): voi
   node.keys += 1
   node.bytes += bytes
   if (part === undefined) return
-  add(getOrMake(node.children, part, emptyNode), rest, bytes)
+  add(node.children.getOrInsertComputed(part, emptyNode), rest, bytes)
 }
 
 function* branches(node: Node, at: Omit<MetaBranch, 'keys' | 'bytes'>, options: TreeOptions): Generator<MetaBranch> {

@@ -2,7 +2,7 @@
 
 import {Buffer} from 'node:buffer'
 import {join} from 'node:path'
-import {stringify} from 'lossless-json'
+import {stringifyJson} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Disk} from '../../../env/disk.js'
 import {CodedError, misuse} from '../../../errors/coded-error.js'
@@ -78,7 +78,7 @@ export async function keepingText<T>(
 
 function formatted(value: Uint8Array): string | null {
   try {
-    return `${stringify(decodeRecord(value), null, 2) ?? ''}\n`
+    return `${stringifyJson(decodeRecord(value), 2)}\n`
   } catch {
     return null
   }

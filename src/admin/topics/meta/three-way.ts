@@ -2,7 +2,6 @@
  * Merges two independent changes of a text. A field that only one side changed takes that side's value. If both sides
  * changed a field, both values are kept between git's conflict markers, and the operator chooses.
  */
-import {stringify} from 'lossless-json'
 import {isObject, ownField, stringifyJson} from '../../../entity/json.js'
 import {objectOrNull} from '../../session/loose-json.js'
 
@@ -24,7 +23,7 @@ export function mergedText(texts: ThreeTexts): string {
   if (base == null || mine == null || theirs == null) return marked([texts.mine], [texts.theirs])
   const conflicts: Conflict[] = []
   const merged = merge(base, mine, theirs, conflicts)
-  const lines = (stringify(merged, null, indent) ?? '').split('\n')
+  const lines = stringifyJson(merged, indent).split('\n')
   return `${lines.map((line) => withConflict(line, conflicts)).join('\n')}\n`
 }
 
@@ -58,9 +57,7 @@ function withConflict(line: string, conflicts: readonly Conflict[]): string {
   if (at === undefined || conflict === undefined) return line
   const margin = /^ */.exec(before)?.[0] ?? ''
   const side = (value: unknown) =>
-    value === undefined
-      ? []
-      : [`${before}${(stringify(value, null, indent) ?? '').replaceAll('\n', `\n${margin}`)}${comma}`]
+    value === undefined ? [] : [`${before}${stringifyJson(value, indent).replaceAll('\n', `\n${margin}`)}${comma}`]
   return marked(side(conflict.mine), side(conflict.theirs))
 }
 

@@ -9,7 +9,6 @@
 import {vectorFields} from '../../../engine/vectors/vector-field.js'
 import {base64OfFloats} from '../../../entity/base64-vector.js'
 import {stringifyJson} from '../../../entity/json.js'
-import {groupBy} from '../../../entity/maps.js'
 import type {Space} from '../../../entity/space.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {deleteByIds} from '../documents/change-documents.js'
@@ -188,7 +187,7 @@ export class DocumentRound {
       const {ranges} = target.schema
       const rangeName = (document: DocumentRecord) =>
         ranges && space.partition_rule?.ranges[rangeOf(ranges, document[ranges.field])]?.name
-      for (const [range, inRange] of groupBy(extra, rangeName))
+      for (const [range, inRange] of Map.groupBy(extra, rangeName))
         await patiently(() => deleteByIds(target.calls, target.schema, inRange.map(idOf), range))
     }
     this.#count('extra', extra, upserts === null ? extra : await among(target, extra, true))

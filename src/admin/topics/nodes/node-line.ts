@@ -2,7 +2,6 @@
 
 import {isoTime} from '../../../entity/date.js'
 import type {NodeId} from '../../../entity/ids.js'
-import {getOrMake} from '../../../entity/maps.js'
 import type {Server} from '../../../entity/server.js'
 import {type ClusterSnapshot, nodeReport} from '../../snapshot/cluster-snapshot.js'
 import {intendedReplicas} from '../../snapshot/observed-partition.js'
@@ -31,7 +30,8 @@ export function nodeLines(snapshot: ClusterSnapshot): NodeLine[] {
 /** Counts in one pass over all partitions. */
 function tallyOf(snapshot: ClusterSnapshot): ReadonlyMap<NodeId, Tally> {
   const tallies = new Map<NodeId, Tally>()
-  const tally = (node: NodeId): Tally => getOrMake(tallies, node, () => ({partitions: 0, leaders: 0, lag: null}))
+  const tally = (node: NodeId): Tally =>
+    tallies.getOrInsertComputed(node, () => ({partitions: 0, leaders: 0, lag: null}))
   for (const observed of snapshot.partitions.values()) {
     for (const node of intendedReplicas(observed)) tally(node).partitions++
     // A node that only the partition's own record names gets a line too.

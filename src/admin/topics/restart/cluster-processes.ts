@@ -1,7 +1,6 @@
 /** The processes of a cluster, from the records that their roles write when they start. Pure. */
 
 import type {NodeId} from '../../../entity/ids.js'
-import {groupBy} from '../../../entity/maps.js'
 import type {RestartStep} from '../../../entity/routine.js'
 import {wordsOfCommand} from '../../../entity/shell-word.js'
 import type {StartedWith} from '../../../env/process/own-process.js'
@@ -51,7 +50,7 @@ export function clusterProcesses(snapshot: ClusterSnapshot): ClusterProcess[] {
   ]
   const processKey = ({name, host, started: {instance, pid}}: Part) =>
     instance ?? (pid === undefined ? name : `${host} ${pid}`)
-  const byProcess = groupBy(parts, processKey) as Map<string, [Part, ...Part[]]>
+  const byProcess = Map.groupBy(parts, processKey) as Map<string, [Part, ...Part[]]>
   const turn = ({roles, nodes}: ClusterProcess) => {
     if (roles[0] !== 'ps') return roles[0] === 'master' ? -1 : Number.MAX_SAFE_INTEGER
     return nodes.reduce((sum, node) => sum + (leading.get(node) ?? 0), 0)

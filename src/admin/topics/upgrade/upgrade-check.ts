@@ -5,7 +5,6 @@
  *
  * Reading order: this file, format-changes, conversion-needs, upgrade-steps, check-upgrade (which asks the servers).
  */
-import {getOrMake} from '../../../entity/maps.js'
 import {shellCommand} from '../../../entity/shell-word.js'
 import type {StoredFormats} from '../../../entity/stored-formats.js'
 import type {exitCode} from '../../../errors/codes.js'
@@ -154,7 +153,7 @@ function byVersion(nodes: readonly RunningNode[]): RunningVersion[] {
   const found = new Map<string, {version: string; isEarlierBuild: boolean; nodes: string[]}>()
   for (const {version, isEarlierBuild, subject} of nodes) {
     const key = `${version} ${isEarlierBuild}`
-    getOrMake(found, key, () => ({version, isEarlierBuild, nodes: []})).nodes.push(subjectText(subject))
+    found.getOrInsertComputed(key, () => ({version, isEarlierBuild, nodes: []})).nodes.push(subjectText(subject))
   }
   return [...found.values()].sort((one, other) => (one.version < other.version ? -1 : 1))
 }
