@@ -1,7 +1,7 @@
 """Search over the texts of two tenants, by meaning and by words. The texts are pages of this manual.
 
     npx vearchctl node start all --ps 3
-    pip install ./examples/python numpy onnxruntime 'tokenizers<1' huggingface_hub
+    pip install ./examples/python numpy onnxruntime 'tokenizers>=1' huggingface_hub
     python examples/tenants.py [URL]
 """
 
@@ -22,13 +22,12 @@ MODEL = "Xenova/all-MiniLM-L6-v2"
 PAGES = {"ann": ["storage.md", "reliability.md", "console.md"], "bob": ["files.md", "metadata.md", "architecture.md"]}
 CHUNKS_OF_PAGE = 25
 
-tokenizer = Tokenizer.from_file(hf_hub_download(MODEL, "tokenizer.json"))
-tokenizer.no_padding()
+tokenizer = Tokenizer.from_pretrained(MODEL).compile()
 model = onnxruntime.InferenceSession(hf_hub_download(MODEL, "onnx/model.onnx"))
 
 
 def embed(text):
-    ids = numpy.array([tokenizer.encode(text).ids])
+    ids = numpy.array([tokenizer.encode(text, padding=None).ids])
     inputs = {"input_ids": ids, "attention_mask": numpy.ones_like(ids), "token_type_ids": numpy.zeros_like(ids)}
     return model.run(None, inputs)[0][0].mean(axis=0).tolist()
 

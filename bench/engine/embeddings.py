@@ -1,6 +1,6 @@
 """Makes the real embeddings that `npm run bench -- engine` searches.
 
-    pip install numpy onnxruntime 'tokenizers<1' huggingface_hub safetensors
+    pip install numpy onnxruntime 'tokenizers>=1' huggingface_hub safetensors
     python bench/engine/embeddings.py FOLDER tokens
     apt-cache dumpavail | sed -n 's/^Description\\(-en\\)\\?: //p' | python bench/engine/embeddings.py FOLDER sentences
 
@@ -35,16 +35,15 @@ def sentences(folder):
     from tokenizers import Tokenizer
 
     model = "Xenova/all-MiniLM-L6-v2"
-    tokenizer = Tokenizer.from_file(hf_hub_download(model, "tokenizer.json"))
-    tokenizer.no_padding()
+    tokenizer = Tokenizer.from_pretrained(model).compile()
     options = onnxruntime.SessionOptions()
     options.intra_op_num_threads = 1
     session = onnxruntime.InferenceSession(hf_hub_download(model, "onnx/model.onnx"), options)
 
     # Lines that differ only in case or spacing have equal tokens, and would have equal vectors.
-    different = sorted({tuple(tokenizer.encode(line).ids) for line in sys.stdin if line.strip()})
+    different = sorted({tuple(tokenizer.encode(line, padding=None).ids) for line in sys.stdin if line.strip()})
     texts = [different[at] for at in np.random.default_rng(1).permutation(len(different))[: 60_000 + QUERIES]]
-    (folder / "sentences.txt").write_text("\n".join(tokenizer.decode_batch([list(text) for text in texts])))
+    (folder / "sentences.txt").write_text("\n".join(tokenizer.decode(list(text)) for text in texts))
     vectors = np.empty((len(texts), 384), np.float32)
     # The texts of a batch have one length, so that no time goes into padding.
     for length in sorted({len(text) for text in texts}):
