@@ -82,7 +82,7 @@ export default class DocumentsImport extends DocumentsCommand<typeof DocumentsIm
   static override strict = false
   static override summary = 'Write the rows of files as documents into a space.'
   static override description =
-    `Reads CSV, TSV, JSON, JSON Lines, Parquet, .xlsx, .npy, .npz, .fvecs and .ivecs, also gzipped; - is the standard input. Columns go to the fields of the same name, and a column id or _id to the id of the document. --create proposes a space for the file, and creates it after a confirmation. If a number does not fit a field of integers, the import offers to widen the field.
+    `Reads CSV, TSV, JSON, JSON Lines, Parquet, .xlsx, .npy, .npz, .fvecs and .ivecs, also compressed with gzip or zstd; - is the standard input. Columns go to the fields of the same name, and a column id or _id to the id of the document. --create proposes a space for the file, and creates it after a confirmation. If a number does not fit a field of integers, the import offers to widen the field.
 
 A folder, and files of Markdown or plain text, are cut into chunks with the fields source, heading, line and text. Importing them again removes the chunks that are gone.
 

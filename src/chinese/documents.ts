@@ -120,7 +120,6 @@ export const documentsChinese = {
   'nothing is piped into the command': '没有通过管道输入内容',
   'packed with bzip2': '用 bzip2 压缩的文件',
   'packed with xz': '用 xz 压缩的文件',
-  'packed with zstd': '用 zstd 压缩的文件',
   'save it in NumPy with numpy.ascontiguousarray(array.reshape(len(array), -1))':
     '在 NumPy 中用 numpy.ascontiguousarray(array.reshape(len(array), -1)) 保存',
   'space {} does not exist': '空间 {0} 不存在',
@@ -141,8 +140,6 @@ export const documentsChinese = {
     '请在管道中解压：bzip2 -dc FILE | vearchctl documents import -',
   'unpack it in a pipe: xz -dc FILE | vearchctl documents import -':
     '请在管道中解压：xz -dc FILE | vearchctl documents import -',
-  'unpack it in a pipe: zstd -dc FILE | vearchctl documents import -':
-    '请在管道中解压：zstd -dc FILE | vearchctl documents import -',
   'waiting for the cluster: {}': '正在等待集群：{0}',
   'write --map FIELD=COLUMN': '请写成 --map FIELD=COLUMN',
   'write --vectors FIELD={}; its vector fields are {}': '请写成 --vectors FIELD={0}；其向量字段有 {1}',

@@ -1,13 +1,20 @@
-/** The bytes of a file or of standard input, unpacked if they are gzipped. */
+/** The bytes of a file or of standard input, decompressed if they are in gzip or zstd. */
 import {Buffer} from 'node:buffer'
 import {Readable} from 'node:stream'
 import {finished} from 'node:stream/promises'
-import {createGunzip} from 'node:zlib'
+import {constants, createGunzip, createZstdDecompress} from 'node:zlib'
 import {sentence, type Text} from '../entity/sentence.js'
 import {type Disk, type DiskFile, readBytesAt} from '../env/disk.js'
 import {CodedError, misuse} from '../errors/coded-error.js'
 
 const chunkBytes = 256 * 1024
+/** Large dumps are written with `zstd --long=31`. A file gets only the window that it names. */
+const zstdOptions = {chunkSize: chunkBytes, params: {[constants.ZSTD_d_windowLogMax]: 31}}
+const codecs = [
+  {name: 'gzip', start: /^1f8b/, decoder: () => createGunzip({chunkSize: chunkBytes})},
+  // The second start is that of a skippable frame, with which pzstd begins.
+  {name: 'zstd', start: /^(?:28b52ffd|5.2a4d18)/, decoder: () => createZstdDecompress(zstdOptions)},
+]
 
 export interface FileBytes {
   readonly path: string
@@ -33,8 +40,9 @@ export async function openBytes(
     const bytes = {total: file === null ? null : await file.size(), read: 0}
     const raw = counted(file === null ? (input ?? []) : fileChunks(file, path), bytes)
     const packed = await withHead(raw)
-    const isPacked = packed.head[0] === 0x1f && packed.head[1] === 0x8b
-    const {head, chunks} = isPacked ? await withHead(unpacked(packed.chunks, path)) : packed
+    const codec = codecs.find(({start}) => start.test(packed.head.toString('hex', 0, 4)))
+    const isPacked = codec !== undefined
+    const {head, chunks} = isPacked ? await withHead(unpacked(packed.chunks, path, codec)) : packed
     const hex = head.toString('hex', 0, 10)
     for (const [start, what, hint] of foreign) {
       if (start.test(hex)) throw misuse(sentence`${path} is ${what}`, hint)
@@ -109,8 +117,12 @@ export async function withHead(
   return {head, chunks: all()}
 }
 
-/** A file may have several gzip members one after the other. */
-async function* unpacked(chunks: AsyncIterable<Buffer>, path: string): AsyncGenerator<Buffer> {
+/** A file may have several gzip members or zstd frames, one after the other. */
+async function* unpacked(
+  chunks: AsyncIterable<Buffer>,
+  path: string,
+  codec: (typeof codecs)[number],
+): AsyncGenerator<Buffer> {
   let [position, dataEnd] = [0, 0]
   const measured = async function* () {
     for await (const chunk of chunks) {
@@ -121,13 +133,13 @@ async function* unpacked(chunks: AsyncIterable<Buffer>, path: string): AsyncGene
     }
   }
   const source = Readable.from(measured(), {objectMode: false})
-  const gunzip = createGunzip({chunkSize: chunkBytes})
-  source.on('error', (error) => gunzip.destroy(error))
+  const decoder = codec.decoder()
+  source.on('error', (error) => decoder.destroy(error))
   try {
-    for await (const chunk of source.pipe(gunzip) as AsyncIterable<Buffer>) yield chunk
-    // zlib takes a zero behind a member for padding, and ignores all that follows.
+    for await (const chunk of source.pipe(decoder) as AsyncIterable<Buffer>) yield chunk
+    // The decoders ignore what follows a zero behind a gzip member, and unknown bytes behind a zstd frame.
     await finished(source.unpipe().resume())
-    if (dataEnd > gunzip.bytesWritten) throw new Error(`no gzip data at byte ${gunzip.bytesWritten}`)
+    if (dataEnd > decoder.bytesWritten) throw new Error(`no ${codec.name} data at byte ${decoder.bytesWritten}`)
   } catch (cause) {
     if (cause instanceof CodedError) throw cause
     throw new CodedError('USAGE', sentence`${path} is damaged or cut off: ${(cause as Error).message}`, {cause})
@@ -141,11 +153,6 @@ const foreign: readonly (readonly [start: RegExp, what: Text, hint: Text])[] = [
     /^d0cf11e0/,
     sentence`a workbook of Excel 97, or one with a password`,
     sentence`save it as .xlsx without a password, or as CSV`,
-  ],
-  [
-    /^28b52ffd/,
-    sentence`packed with zstd`,
-    sentence`unpack it in a pipe: zstd -dc FILE | vearchctl documents import -`,
   ],
   [
     /^425a683.(?:314159265359|177245385090)/,

@@ -40,7 +40,7 @@ async function rowsOf(
 ): Promise<RowSource> {
   const {bytes, path, close} = file
   // Programs and people give a workbook the name of a CSV file, and the other way round.
-  const named = options.format ?? formatNamed(path)
+  const named = options.format ?? formatNamed(path.replace(/\.zst$/i, ''))
   const isZip = file.head.toString('latin1', 0, 4) === 'PK\x03\x04'
   const format = isZip ? 'xlsx' : named === null || named === 'xlsx' ? formatOf(file) : named
   if (options.sheet !== undefined && !isZip)

@@ -2,7 +2,7 @@
 import {mkdtemp, rm, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {gzipSync} from 'node:zlib'
+import {gzipSync, zstdCompressSync} from 'node:zlib'
 import {parquetWriteBuffer} from 'hyparquet-writer'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {systemDisk} from '../../src/env/disk.js'
@@ -57,6 +57,12 @@ describe('CSV', () => {
     ['in UTF-16 without a mark', Buffer.from(plain, 'utf16le')],
     ['gzipped', gzipSync(plain)],
     ['gzipped in two members', Buffer.concat([gzipSync(plain.slice(0, 9)), gzipSync(plain.slice(9))])],
+    ['in zstd', zstdCompressSync(plain)],
+    ['in two zstd frames', Buffer.concat([plain.slice(0, 9), plain.slice(9)].map((part) => zstdCompressSync(part)))],
+    [
+      'in zstd behind a skippable frame',
+      Buffer.concat([Buffer.from('502a4d180100000007', 'hex'), zstdCompressSync(plain)]),
+    ],
     ['with semicolons', 'id;name\n1;Küche\n2;"a ""b"", c\nd"\n'],
     ['with tabs', 'id\tname\n1\tKüche\n2\t"a ""b"", c\nd"\n'],
     ['with a space behind each separator', 'id, name\n1, Küche\n2, "a ""b"", c\nd"\n'],
@@ -127,6 +133,8 @@ describe('CSV', () => {
     ['f.csv', '', /f.csv has no rows/],
     ['g.csv', 'PK\x03\x04…', /g.csv is damaged or cut off: the archive has no directory/],
     ['h.csv', gzipSync(plain).subarray(0, 30), /h.csv is damaged or cut off/],
+    ['h.csv.zst', zstdCompressSync(plain).subarray(0, -2), /h.csv.zst is damaged or cut off/],
+    ['k.csv.zst', Buffer.concat([zstdCompressSync(plain), Buffer.from('3,more\n')]), /no zstd data at byte \d+/],
     ['i.csv', plain, /--encoding utf-9 is not a known encoding/, {encoding: 'utf-9'}],
     ['j.csv', '1,2\n3,4\n', /--names has 3 names, and .*j.csv has 2 columns/, {names: ['a', 'b', 'c']}],
   ])('%s is refused with its reason', async (name, content, reason, options) => {
