@@ -4,7 +4,7 @@
  * A write is durable after the file's `sync`; a create, rename or remove after `syncDirectory` of its directory.
  */
 import {constants, readdirSync, readFileSync, readSync} from 'node:fs'
-import {copyFile, cp, link, open, readdir, readFile, rename, rm, stat, statfs} from 'node:fs/promises'
+import {copyFile, cp, type FileHandle, link, open, readdir, readFile, rename, rm, stat, statfs} from 'node:fs/promises'
 import {join} from 'node:path'
 import {makeDirectory} from './files/make-directory.js'
 import {syncPath} from './files/sync-path.js'
@@ -84,16 +84,23 @@ export interface Disk {
 /** The error codes of file systems that cannot hard-link the two paths. */
 const withoutLinks = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EXDEV', 'EMLINK']
 
+/** Node.js ends the process if it collects an open `FileHandle`. A file that an error path forgets must not stop a server. */
+const leakedFiles = new FinalizationRegistry<{handle: FileHandle; path: string}>(({handle, path}) => {
+  process.emitWarning(`${path} was left open, and is closed now`)
+  handle.close().catch(() => {})
+})
+
 export const systemDisk: Disk = {
   async open(path, options = {}) {
     const access = options.readOnly ? constants.O_RDONLY : constants.O_RDWR
-    const handle = await open(path, options.create ? access | constants.O_CREAT : access)
+    const own = {handle: await open(path, options.create ? access | constants.O_CREAT : access)}
+    leakedFiles.register(own, {handle: own.handle, path}, own)
     return {
-      descriptor: handle.fd,
+      descriptor: own.handle.fd,
       async read(target, position) {
         let done = 0
         while (done < target.length) {
-          const {bytesRead} = await handle.read(target, done, target.length - done, position + done)
+          const {bytesRead} = await own.handle.read(target, done, target.length - done, position + done)
           if (bytesRead === 0) break
           done += bytesRead
         }
@@ -102,14 +109,17 @@ export const systemDisk: Disk = {
       async write(bytes, position) {
         let done = 0
         while (done < bytes.length) {
-          const {bytesWritten} = await handle.write(bytes, done, bytes.length - done, position + done)
+          const {bytesWritten} = await own.handle.write(bytes, done, bytes.length - done, position + done)
           done += bytesWritten
         }
       },
-      sync: () => handle.datasync(),
-      truncate: (bytes) => handle.truncate(bytes),
-      size: async () => (await handle.stat()).size,
-      close: () => handle.close(),
+      sync: () => own.handle.datasync(),
+      truncate: (bytes) => own.handle.truncate(bytes),
+      size: async () => (await own.handle.stat()).size,
+      close() {
+        leakedFiles.unregister(own)
+        return own.handle.close()
+      },
     }
   },
   readNow(descriptor, target, position) {
