@@ -13,13 +13,15 @@ const build = 'echo built >> builds; until [ -e go ]; do sleep 0.05; done; mkdir
 let clone: string
 const inClone = (...path: string[]) => join(clone, ...path)
 const prepare = () => promisify(execFile)(process.execPath, [inClone('bin', 'prepare.js')])
+const needNode = (node: string) =>
+  writeFile(inClone('package.json'), JSON.stringify({type: 'module', engines: {node}, scripts: {build}}))
 
 beforeEach(async () => {
   clone = await mkdtemp(join(tmpdir(), 'prepare-'))
   await mkdir(inClone('src'))
-  await cp(join(root, 'bin', 'prepare.js'), inClone('bin', 'prepare.js'))
+  await cp(join(root, 'bin'), inClone('bin'), {recursive: true})
   await symlink(join(root, 'node_modules'), inClone('node_modules'))
-  await writeFile(inClone('package.json'), JSON.stringify({type: 'module', scripts: {build}}))
+  await needNode('>=26.10')
 })
 afterEach(() => rm(clone, {recursive: true}))
 
@@ -42,4 +44,20 @@ test('the lock of a process that has ended holds nobody up', async () => {
   await writeFile(inClone('go'), '')
   expect((await prepare()).stderr).not.toContain('waiting')
   expect(existsSync(inClone('dist', '.built'))).toBe(true)
+})
+
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
+
+test.each([
+  ['prepare.js', `${major + 1}.0`],
+  ['run.cjs', `${major}.${minor + 1}`],
+])('%s refuses a Node.js older than %s', async (program, oldest) => {
+  await needNode(`>=${oldest}`)
+  await expect(promisify(execFile)(process.execPath, [inClone('bin', program)])).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining(
+      `needs Node.js ${oldest} or newer, and ${process.execPath} is ${process.versions.node}`,
+    ),
+  })
+  expect(existsSync(inClone('builds'))).toBe(false)
 })
