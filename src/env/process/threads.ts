@@ -2,7 +2,7 @@
  * Worker threads of this process. Their program is one CommonJS file, which is read once: threads come and go while a server
  * runs, and must match it even after an upgrade has replaced the files.
  */
-import {opendirSync, readFileSync} from 'node:fs'
+import {readdirSync, readFileSync} from 'node:fs'
 import {getPriority, setPriority} from 'node:os'
 import {pathToFileURL} from 'node:url'
 import {parentPort, Worker, workerData} from 'node:worker_threads'
@@ -78,19 +78,11 @@ export function lowerThreadPriority(thread = 0): void {
   }
 }
 
-/**
- * The ids of the four threads on which V8 compiles and collects garbage in the background; none if they are unknown. Node.js starts
- * them after the main thread and one for timers, and Linux lists threads in the order of their start.
- */
+/** The ids of the threads on which V8 compiles and collects garbage in the background; none if they are unknown. */
 export function v8Threads(): number[] {
-  const hasOtherPool = /v8[-_]pool[-_]size/.test(`${process.execArgv} ${process.env.NODE_OPTIONS}`)
-  if (!hasThreadPriorities || hasOtherPool) return []
+  const isOfV8 = (id: string) => readFileSync(`/proc/self/task/${id}/comm`, 'utf8').includes('V8Worker')
   try {
-    // `readdirSync` would sort them.
-    const tasks = opendirSync('/proc/self/task')
-    const ids = Array.from({length: 6}, () => Number(tasks.readSync()?.name))
-    tasks.closeSync()
-    return ids.slice(2).filter(Number.isInteger)
+    return readdirSync('/proc/self/task').filter(isOfV8).map(Number)
   } catch {
     return []
   }
