@@ -8,7 +8,7 @@
  * - Typed text is never evaluated as JavaScript, so only these commands can run.
  */
 
-import {type REPLServer, Recoverable, start} from 'node:repl'
+import {type REPLServer, start} from 'node:repl'
 import type {Contexts} from '../../admin/session/contexts/contexts.js'
 import type {Target} from '../../admin/session/contexts/target.js'
 import {sentence} from '../../entity/sentence.js'
@@ -52,8 +52,6 @@ const repaintEveryMs = 500
 /** After an interrupt, the command gets this time to stop before a message is shown. A closed terminal waits as long. */
 const graceMs = 1_000
 
-type Done = (error: Error | null, result: undefined) => void
-
 /** Starts the prompt on a terminal; other input runs as a script. Errors: USAGE within the REPL. */
 export async function startRepl(options: ReplOptions): Promise<Result<unknown>> {
   if (currentHost.getStore() instanceof ReplHost) throw misuse('the interactive prompt is already running')
@@ -67,7 +65,10 @@ export async function startRepl(options: ReplOptions): Promise<Result<unknown>> 
 class Repl {
   readonly #flags: SessionFlags
   readonly #interpreter: Interpreter
+  /** Null after it is closed, when most of its methods would throw. */
   #server: REPLServer | null = null
+  /** The lines of a command that is not complete yet. Node's own prompt for them, `| `, would look like a pipe. */
+  #begun = ''
   /** What the last Tab has listed, and the cursor and the line that it left. */
   #tab: {readonly cycle: TabCycle; readonly place: string} | null = null
   #history: History
@@ -79,7 +80,6 @@ class Repl {
   #transcript: string | null = null
   #isTimed = false
   #target: Target | null = null
-  #hasLeft = false
   #line: Promise<void> = Promise.resolve()
   readonly #cluster: FollowedCluster
   readonly #pastes = new Pastes((text) => this.#server?.write(text))
@@ -113,11 +113,17 @@ class Repl {
       },
       eval: (text, _context, _file, done) => {
         this.#tab = null
-        this.#evaluate(text, done as Done)
+        const whole = this.#begun + text
+        this.#begun = isIncomplete(whole) ? whole : ''
+        this.#showPrompt()
+        if (this.#begun === '') this.#evaluate(whole, () => done(null, undefined))
+        else done(null, undefined)
       },
       ignoreUndefined: true,
       terminal: true,
       preview: false,
+      // It would colour the line as JavaScript.
+      useColors: false,
     })
     this.#server = server
     Reflect.set(server, 'history', lines)
@@ -131,7 +137,7 @@ class Repl {
     process.on('SIGINT', this.#onInterrupt)
     for (const name of ['SIGTERM', 'SIGHUP'] as const) process.on(name, this.#onEnd)
     await left
-    this.#hasLeft = true
+    this.#server = null
     this.#pastes.end()
     process.removeListener('SIGINT', this.#onInterrupt)
     for (const name of ['SIGTERM', 'SIGHUP'] as const) process.removeListener(name, this.#onEnd)
@@ -141,11 +147,7 @@ class Repl {
     if (this.#interpreter.isBusy) process.exit(exitCode.interrupted)
   }
 
-  #evaluate(text: string, done: Done): void {
-    if (isIncomplete(text)) {
-      done(new Recoverable(new SyntaxError('more')), undefined)
-      return
-    }
+  #evaluate(text: string, done: () => void): void {
     // the history stores it as one line
     const line = text.trimEnd().replace(/\\?\n/g, ' ')
     if (/^\s*(?:exit|quit|logout|\\q|:q)\s*(?:\(\))?;?\s*$/.test(line)) {
@@ -154,18 +156,18 @@ class Repl {
     }
     if (/^\s*(?:clear|cls)\s*$/.test(line)) {
       process.stdout.write(emptyScreen)
-      done(null, undefined)
+      done()
       return
     }
     this.#pastes.end()
     this.#isAsking = false
     const giveBack = takeKeyboard(process.stdin)
     this.#line = this.#execute(line).finally(() => {
-      if (this.#hasLeft) return
+      if (this.#server === null) return
       giveBack(() => {
         this.#pastes.begin()
         this.#isAsking = true
-        done(null, undefined)
+        done()
       })
     })
   }
@@ -225,9 +227,10 @@ class Repl {
       await this.#history.flush()
       this.#history = new History(stateDirectory, context, env)
       this.#context = context
-      if (this.#server !== null) Reflect.set(this.#server, 'history', await this.#history.read())
+      const lines = await this.#history.read()
+      if (this.#server !== null) Reflect.set(this.#server, 'history', lines)
     }
-    if (this.#server !== null) this.#showPrompt(this.#server)
+    this.#showPrompt()
   }
 
   #repaintSoon(): void {
@@ -239,17 +242,18 @@ class Repl {
       if (server === null || !this.#isAsking || server.line !== '') return
       const [shown, prompt] = [server.getPrompt(), this.#prompt]
       if (shown === prompt || shown !== this.#lastPrompt) return
-      this.#showPrompt(server)
+      this.#showPrompt()
       server.prompt(true)
     })
   }
 
-  #showPrompt(server: REPLServer): void {
+  #showPrompt(): void {
     this.#lastPrompt = this.#prompt
-    server.setPrompt(this.#lastPrompt)
+    this.#server?.setPrompt(this.#lastPrompt)
   }
 
   get #prompt(): string {
+    if (this.#begun !== '') return '... '
     const isColoured = hasColors(process.stdout, 'auto')
     const paint = (text: string, tone: Tone) => (isColoured ? painted(text, tone) : text)
     return promptText(this.#context, this.#cluster.live, this.#target, paint)
@@ -264,8 +268,8 @@ class Repl {
     let action = cycle?.next()
     if (action === undefined) {
       const completion = await this.#completionOf(line)
-      // the user has typed on in the meantime
-      if (placeNow() !== place) return
+      // the user has typed on or left in the meantime
+      if (placeNow() !== place || this.#server === null) return
       action = tabAction(completion, process.stdout.columns || 80)
       if (action.type === 'list') cycle = new TabCycle(completion)
     }
@@ -309,7 +313,7 @@ class Repl {
       const action = async (text: string) => {
         await Promise.resolve(act(text.trim())).catch(this.#report)
         await this.#refresh()
-        server.displayPrompt()
+        this.#server?.displayPrompt()
       }
       server.defineCommand(name, {help, action: (text) => void action(text)})
     }
@@ -341,7 +345,8 @@ class Repl {
   #clearLine(server: REPLServer): void {
     server.write(null, {ctrl: true, name: 'e'})
     server.write(null, {ctrl: true, name: 'u'})
-    server.clearBufferedCommand()
+    this.#begun = ''
+    this.#showPrompt()
     process.stdout.write('^C\n')
     server.displayPrompt()
   }

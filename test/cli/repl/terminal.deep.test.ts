@@ -181,6 +181,17 @@ test('a line with an open quote or pipe continues on the next line', async () =>
   await terminal.enter('where key == "router.port" |', '... ')
   await terminal.enter('select value', '... ')
   expect(await terminal.shows('9001')).toContain('VALUE')
+  await terminal.enter('config show "open')
+  await terminal.shows('... ')
+  terminal.type(keys.interrupt)
+  await terminal.enter('config show ps.rpc_port', 'vearch> ')
+  await terminal.shows('8081')
+})
+
+test('a line that ends the session may follow a setting at once', async () => {
+  open()
+  await terminal.enter(`.timing${keys.enter}exit`)
+  expect(await terminal.exited()).toBe(0)
 })
 
 test('pasted lines run only after Enter, one by one until one fails', async () => {
