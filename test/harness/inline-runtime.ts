@@ -1,7 +1,7 @@
 /** The runtime without threads, for tests and the simulator. It never reads the time, so equal calls run in an equal order. */
 
 import type {Caller} from '../../src/engine/read-turns.js'
-import {Arenas} from '../../src/engine/runtime/arenas.js'
+import {Arenas, largeRegionBytesMin} from '../../src/engine/runtime/arenas.js'
 import {throwIfGone} from '../../src/engine/runtime/canceled.js'
 import type {EngineRuntime, TaskPause, TaskThread} from '../../src/engine/runtime/runtime.js'
 import {nextTurn} from '../../src/env/clock.js'
@@ -11,7 +11,8 @@ import type {Env} from '../../src/env/env.js'
 const pausesPerTurn = 4
 
 export function inlineRuntime({disk, clock}: Pick<Env, 'disk' | 'clock'>): EngineRuntime {
-  const arenas = new Arenas(1)
+  // V8 starts a full garbage collection for a large new memory, and a crash sweep makes thousands of runtimes.
+  const arenas = new Arenas(1, undefined, largeRegionBytesMin)
   const pauseFor = (caller: Caller | null | undefined): TaskPause => {
     let pauses = 0
     return () => {

@@ -16,7 +16,6 @@ export const largeRegionBytesMin = 16 * 1024 * 1024
 /** Such a region covers a huge page wherever it begins. */
 const hugeRegionBytesMin = 4 * 1024 * 1024
 const fewArenasMax = 32
-const sharedArenaBytes = 256 * 1024 * 1024
 
 interface Arena {
   readonly id: number
@@ -43,6 +42,8 @@ export class Arenas {
   constructor(
     private readonly threads: number,
     private readonly watcher?: ArenaWatcher,
+    /** At least `largeRegionBytesMin`. */
+    private readonly sharedArenaBytes = 256 * 1024 * 1024,
   ) {}
 
   get allocatedBytes(): number {
@@ -87,13 +88,13 @@ export class Arenas {
       const region = arena.isShared ? regionIn(arena, bytes) : null
       if (region !== null) return region
     }
-    const region = regionIn(this.#add(isShared ? sharedArenaBytes : aligned(bytes), isShared), bytes)
+    const region = regionIn(this.#add(isShared ? this.sharedArenaBytes : aligned(bytes), isShared), bytes)
     assert(region !== null, 'a new arena has room for its first region')
     return region
   }
 
   #ensureHome(): void {
-    if (this.#nextId === homeArena) this.#add(sharedArenaBytes, true)
+    if (this.#nextId === homeArena) this.#add(this.sharedArenaBytes, true)
   }
 
   #add(bytes: number, isShared: boolean): Arena {
