@@ -85,7 +85,7 @@ async function failover(cluster: TestCluster): Promise<number> {
   await leaderServer.process.end('SIGKILL')
   const killedAt = performance.now()
   const documents = [{_id: 'probe', v: new Array(dimension).fill(0)}]
-  for (let written = false; !written; ) {
+  for (let written = false; !written;) {
     const body = {db_name: 'bench', space_name: 'r3', documents}
     const answer = await cluster.request('POST', '/document/upsert?timeout=500', body, {quiet: true})
     const items = ((answer.body.data ?? {}) as {document_ids?: {code?: number}[]}).document_ids ?? []

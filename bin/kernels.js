@@ -77,7 +77,7 @@ async function compile() {
 /** After a header of 8 bytes, each section has its id, its length as LEB128, and its content. */
 function sectionsOf(binary) {
   const ids = []
-  for (let at = 8; at < binary.length; ) {
+  for (let at = 8; at < binary.length;) {
     ids.push(binary[at++])
     let length = 0
     for (let factor = 1, hasMore = true; hasMore; factor *= 128) {

@@ -198,7 +198,7 @@ export class SpaceClient<Fields extends object = Record<string, unknown>> {
       throw new CodedError(cause.errorName, `the ${verb} is incomplete: ${cause.detail}`, {outcome: 'unknown', cause})
     }
     for (const part of parts) {
-      for (let {db_name, space_name} = this.#names; ; ) {
+      for (let {db_name, space_name} = this.#names; ;) {
         const answer = await this.#whole<Changed>(verb, {db_name, space_name, ...part}).catch(fail)
         hasActed = true
         if (answer.more !== true) break

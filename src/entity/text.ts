@@ -38,7 +38,7 @@ function firstFault(bytes: Buffer, cause: unknown): EncodingError {
   }
   const text = bytes.toString('utf8')
   let offset = 0
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const at = text.indexOf(replacement, from)
     offset += Buffer.byteLength(text.slice(from, at))
     // The input may contain U+FFFD itself.

@@ -79,7 +79,7 @@ class PieceReader {
 
   read(text: string, isLast: boolean): Row[] {
     const rows: Row[] = []
-    for (this.consumed = 0; ; ) {
+    for (this.consumed = 0; ;) {
       const rest = text.slice(this.consumed)
       const {data, errors, meta} = this.#parse(rest, !isLast)
       const [error] = errors

@@ -79,7 +79,7 @@ export function unreadable(path: string): (cause: Error) => never {
 }
 
 async function* fileChunks(file: DiskFile, path: string): AsyncGenerator<Buffer> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const chunk = await readBytesAt(file, position, chunkBytes).catch(unreadable(path))
     if (chunk.length === 0) return
     position += chunk.length

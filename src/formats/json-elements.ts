@@ -127,7 +127,7 @@ export class JsonCutter {
 export function membersOf(object: string): {readonly name: string; readonly valueAt: number}[] {
   const members = []
   let depth = 0
-  for (let at = indexOf(landmark, object, 0); at !== null; ) {
+  for (let at = indexOf(landmark, object, 0); at !== null;) {
     const sign = object[at]
     const end = sign === '"' ? endOfString(object, at + 1) : at + 1
     if (sign !== '"') depth += sign === '{' || sign === '[' ? 1 : -1

@@ -33,7 +33,7 @@ export async function npzRows(
     throw misuse(detail, hint)
   }
   const pieces = async function* (): AsyncGenerator<Row[]> {
-    for (let done = 0; done < rows; ) {
+    for (let done = 0; done < rows;) {
       for (const array of arrays) {
         // An array that is cut off throws before it ends.
         while (array.cells.length === 0) array.cells = (await array.pieces.next()).value

@@ -24,7 +24,7 @@ async function isIntact(file: AsyncBuffer, chunk: ColumnMetaData): Promise<boole
   const end = startOf(chunk) + Number(chunk.total_compressed_size)
   const headerAt = async (at: number, bytes: number) =>
     headerIn(new Uint8Array(await file.slice(at, Math.min(at + bytes, end))))
-  for (let at = startOf(chunk); at < end; ) {
+  for (let at = startOf(chunk); at < end;) {
     const {header, length} = await headerAt(at, headerBytes.usual).catch(() => headerAt(at, headerBytes.max))
     // A writer gives all data pages of a column a checksum, or none.
     if (header.crc === undefined && header.type !== 'DICTIONARY_PAGE') return true
@@ -68,7 +68,7 @@ export function addChecksums(output: ByteWriter, {row_groups, pendingIndexes}: P
 /** Returns where the data pages are now. */
 function copyPages(chunk: Uint8Array, output: ByteWriter): {offset: bigint; compressed_page_size: number}[] {
   const locations = []
-  for (let at = 0; at < chunk.length; ) {
+  for (let at = 0; at < chunk.length;) {
     const {header, length} = headerIn(chunk.subarray(at))
     const page = chunk.subarray(at + length, at + length + header.compressed_page_size)
     const {offset} = output

@@ -43,7 +43,7 @@ export async function zipEntries(file: DiskFile, path: string): Promise<Map<stri
   try {
     const tail = await read(Math.max(0, size - tailBytes), Math.min(size, tailBytes))
     const directory = await read(...directoryIn(tail))
-    for (let at = 0; at < directory.length; ) {
+    for (let at = 0; at < directory.length;) {
       const {name, isDeflated, checksum, bytes, storedBytes, headerAt, length} = entryIn(directory.subarray(at))
       const chunks = async function* () {
         const raw = stored(headerAt, storedBytes)

@@ -53,7 +53,7 @@ export async function diversified(
     return {hit, vector, relevance, nearest: Number.NEGATIVE_INFINITY}
   })
   const chosen: HitList[number][] = []
-  for (let products = 0; chosen.length < limit && left.length > 0; ) {
+  for (let products = 0; chosen.length < limit && left.length > 0;) {
     const worth = left.map(({relevance, nearest}) =>
       chosen.length === 0 ? relevance : (1 - diversity) * relevance - diversity * nearest,
     )

@@ -52,7 +52,7 @@ export async function searchGroups(
     [...groups].flatMap(([value, {length}]) => ((length === size) === isFull ? [value] : []))
   // A JSON path may hold objects or empty arrays. Excluding them scans the field's values, so it is done only if they fill a result.
   let needsScalar = false
-  for (let isWorthMore = true; isWorthMore && where(true).length < limit; ) {
+  for (let isWorthMore = true; isWorthMore && where(true).length < limit;) {
     const open = groups.size < limit ? noneOf(place, where(true)) : oneOf(place, where(false))
     const hits = await find(needsScalar ? {operator: 'AND', conditions: [open, hasScalar(place)]} : open, depth)
     let taken = 0

@@ -34,7 +34,7 @@ export function hasPieces({queries}: QueryVectors, depth: number): boolean {
 /** `sizeOf` returns how many vectors the next piece may have. */
 function* piecesOf(query: QueryVectors, sizeOf: () => number): Generator<QueryVectors> {
   const {queries, vectors} = query
-  for (let from = 0; from < queries; ) {
+  for (let from = 0; from < queries;) {
     const to = Math.min(from + Math.max(1, Math.floor(sizeOf())), queries)
     const part = ({features, ...vector}: QueryVectors['vectors'][number]) => {
       const bytes = features.length / queries

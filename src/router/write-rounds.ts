@@ -51,7 +51,7 @@ export class WriteRounds {
   /** It may be called again after partitions were replaced, and then counts on. `rest` is added if the time was not enough. */
   async run(partitions: readonly PartitionId[], rest: Unfinished, roundOf: (partition: PartitionId) => Round) {
     const outcomes = await outcomesOf(partitions, async (partition) => {
-      for (const round = roundOf(partition); ; ) {
+      for (const round = roundOf(partition); ;) {
         const {count, more} = await round()
         this.#total += count
         if (!more || this.context.remainingMs() < this.#lastMs) return more

@@ -45,7 +45,7 @@ export async function diskFull(arena: Arena, fault: Fault): Promise<StartedFault
 export async function writeUntilFull(path: string, leave: number): Promise<void> {
   const file = await open(path, 'a')
   try {
-    for (let bytes = chunk; bytes.length > 0; ) {
+    for (let bytes = chunk; bytes.length > 0;) {
       const {bavail, blocks} = await statfs(path)
       if (leave > 0 && bavail <= leave * blocks) return
       const {bytesWritten} = await file.write(bytes)

@@ -28,7 +28,7 @@ export async function judgeEnd(traffic: Traffic, history: History): Promise<read
 
 async function differences(traffic: Traffic): Promise<string[]> {
   const endsAt = performance.now() + agreementMs
-  for (let agreed = 0; agreed < followerReads; ) {
+  for (let agreed = 0; agreed < followerReads;) {
     const [leaders, followers] = [await traffic.readAll('leader'), await traffic.readAll('not_leader')]
     const ids = new Set([...leaders.keys(), ...followers.keys()])
     const odd = [...ids].filter((id) => leaders.get(id) !== followers.get(id))

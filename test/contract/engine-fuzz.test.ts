@@ -79,7 +79,7 @@ type Operation = (engine: ReplicaEngine) => unknown
 /** The documents of all pages. Where a page ends is up to the engine. */
 async function pages(engine: ReplicaEngine, query: PageQuery): Promise<StoredDocument[]> {
   const documents: StoredDocument[] = []
-  for (let from: number | null = query.from; from !== null; ) {
+  for (let from: number | null = query.from; from !== null;) {
     const page: Page = await engine.page({...query, from})
     documents.push(...page.documents)
     from = page.next

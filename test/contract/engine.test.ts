@@ -336,7 +336,7 @@ describe('the engine', () => {
       fill(300)
       engine.delete(Array.from({length: 100}, (_, docid) => `doc${docid + 50}`))
       const found: number[] = []
-      for (let from: number | null = 20; from !== null; ) {
+      for (let from: number | null = 20; from !== null;) {
         const {documents, next}: Page = await page(from, 290, 7, filter)
         expect(documents.length).toBeLessThanOrEqual(7)
         found.push(...documents.map(({docid}) => docid))

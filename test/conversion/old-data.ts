@@ -33,7 +33,7 @@ export function fakeOldEngine(
       async *batches() {
         const documents = await change(await documentsIn(disk, directory), ++readings, signal)
         // zvec has its own order.
-        for (documents.reverse(); documents.length > 0; ) yield documents.splice(0, 4)
+        for (documents.reverse(); documents.length > 0;) yield documents.splice(0, 4)
       },
       close: async () => {},
     }),

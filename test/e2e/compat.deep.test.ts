@@ -237,7 +237,7 @@ describe('the REST API for clients of Vearch', () => {
       const {data: info} = await ask('GET', '/dbs/ts_db/spaces/ts_space')
       const seen: string[] = []
       for (const {pid} of info.partitions) {
-        for (let docid = '-1'; ; ) {
+        for (let docid = '-1'; ;) {
           const {data} = await document('query', {document_ids: [docid], partition_id: pid, next: true})
           const [found] = data.documents
           if (data.total === 0) {

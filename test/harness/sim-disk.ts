@@ -401,7 +401,7 @@ export class SimDisk implements Disk {
 
   #tornAtSectors(left: Content, {position, bytes}: Extract<Change, {readonly position: number}>): void {
     const end = position + bytes.length
-    for (let from = position; from < end; ) {
+    for (let from = position; from < end;) {
       const to = Math.min(end, from - (from % sectorBytes) + sectorBytes)
       const piece = bytes.subarray(from - position, to - position)
       const fate = this.#random.pick(['written', 'empty', 'garbage'] as const)

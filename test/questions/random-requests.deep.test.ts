@@ -103,7 +103,7 @@ class Trial {
       fields: ['_id'],
     }
     const paged: Stored[] = []
-    for (let cursor = null; cursor !== null || paged.length === 0; ) {
+    for (let cursor = null; cursor !== null || paged.length === 0;) {
       const page: {documents: Stored[]; cursor: string | null} = await this.read('query', {...query, cursor})
       if (paged.push(...page.documents) === 0) break
       cursor = page.cursor

@@ -34,7 +34,7 @@ export class WalWorkload {
 
   /** Submits `operations` changes, a few at a time. `stop` ends the run early. */
   async run(log: WriteAheadLog, operations: number, stop: () => boolean = () => false): Promise<void> {
-    for (let done = 0; done < operations && !stop(); ) {
+    for (let done = 0; done < operations && !stop();) {
       const together = 1 + this.#random.below(4)
       this.#truncating.clear()
       await Promise.all(Array.from({length: together}, () => this.#submitOne(log)))

@@ -305,7 +305,7 @@ describe('query by ids', () => {
     const {data: space} = await cluster.front.call('GET', '/cache/dbs/db/spaces/space')
     const seen: string[] = []
     for (const {id: partition_id} of space.partitions) {
-      for (let cursor = '-1'; ; ) {
+      for (let cursor = '-1'; ;) {
         const {data} = await query({document_ids: [cursor], partition_id, next: true})
         const [found] = data.documents
         if (found.code === 404) break

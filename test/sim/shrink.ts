@@ -48,7 +48,7 @@ export async function shrink(
   }
 
   await reduce(withShorterRun)
-  for (let chunks = 2; smallest.plan.length > 0 && runs < runsMax; ) {
+  for (let chunks = 2; smallest.plan.length > 0 && runs < runsMax;) {
     const parts = Math.min(chunks, smallest.plan.length)
     if (await advance(withoutChunks(smallest, parts))) chunks = Math.max(2, parts - 1)
     else if (parts === smallest.plan.length) break

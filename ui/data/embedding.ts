@@ -21,7 +21,7 @@ export async function layOut(
     random: sameRandom(),
   })
   const steps = umap.initializeFit(vectors.map((vector) => [...vector]))
-  for (let step = 0; step < steps && !signal.aborted; ) {
+  for (let step = 0; step < steps && !signal.aborted;) {
     const beganAtMs = performance.now()
     while (step < steps && performance.now() - beganAtMs < frameMs) {
       umap.step()

@@ -60,7 +60,7 @@ export async function* shippedEntries(
 ): AsyncGenerator<readonly ShippedEntry[]> {
   const chunks = (await store.names(prefix, signal)).flatMap((name) => logChunkNamed(name) ?? [])
   chunks.sort((a, b) => b.term - a.term)
-  for (let next = after + 1; next <= index; ) {
+  for (let next = after + 1; next <= index;) {
     signal.throwIfAborted()
     const found = chunks.find(({first, last}) => first <= next && next <= last)
     const content = found === undefined ? null : await store.read(`${prefix}${found.name}`, signal)
@@ -71,7 +71,7 @@ export async function* shippedEntries(
     if (end < 0 || chunk.readUInt32LE(end) !== crc32(chunk.subarray(0, end), crc32(found.name)))
       throw changedObject(store, `${prefix}${found.name}`)
     const entries: ShippedEntry[] = []
-    for (let at = 0; at < end; ) {
+    for (let at = 0; at < end;) {
       const payload = chunk.subarray(at + headerBytes, at + headerBytes + chunk.readUInt32LE(at + 4))
       entries.push({index: found.first + entries.length, second: chunk.readUInt32LE(at), payload})
       at += headerBytes + padded(payload.length)

@@ -87,7 +87,7 @@ export class NumberIndex {
   *countValues(accepted: Bitmap | null, add: (value: number | bigint, count: number) => void): Steps {
     const {order, values} = this
     yield* inSteps(order.length, (from, to) => {
-      for (let at = from; at < to; ) {
+      for (let at = from; at < to;) {
         const value = values[order[at] ?? 0] ?? 0
         let count = 0
         do if (accepted === null || hasRow(accepted, order[at] ?? 0)) count++

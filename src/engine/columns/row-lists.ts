@@ -19,7 +19,7 @@ export function* loadRowList(file: BlockFile, name: string, count: number): Step
 
 /** Adds the rows from position `from` of the list up to `to`. Neighbours in one word are stored together. */
 export function addListedRows(target: Bitmap, rows: Uint32Array, from: number, to: number): void {
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const word = (rows[at] ?? 0) >>> 5
     let bits = 0
     do bits |= 1 << (rows[at++] ?? 0)

@@ -66,7 +66,7 @@ export function textAt(bytes: Buffer, from: number, to: number): string {
 /** Returns null if the bytes are no list of texts. */
 export function textsAt(bytes: Buffer, from: number, to: number): string[] | null {
   const texts: string[] = []
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const start = at + 4
     if (start > to) return null
     at = start + bytes.readUInt32LE(at)

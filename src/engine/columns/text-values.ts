@@ -27,7 +27,7 @@ export async function writeTextValues(
   const buffer = new TextBuffer()
   let written = 0
   writer.begin(`${prefix}.values`, valueBlockBytes)
-  for (let row = 0; row < count; ) {
+  for (let row = 0; row < count;) {
     for (const last = Math.min(count, row + stepRows); row < last && buffer.length < stepBytes; row++) {
       const value = valueAt(row)
       if (value !== null) encode(value, encoding, buffer)

@@ -86,7 +86,7 @@ export class BlockFileWriter {
     const {blockBytes} = this.#section
     assert(blockBytes > 0, 'a section has begun')
     this.#section.bytes += bytes.length
-    for (let from = 0; from < bytes.length; ) {
+    for (let from = 0; from < bytes.length;) {
       const count = Math.min(bytes.length - from, blockBytes - this.#blockFill)
       this.#put(count === bytes.length ? bytes : bytes.subarray(from, from + count))
       this.#blockFill += count

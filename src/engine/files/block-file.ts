@@ -112,7 +112,7 @@ export function readSection(disk: Disk, section: FileSection, offset: number, ta
     return
   }
   const step = blocksWithin(section, readBytes) * blockBytes
-  for (let done = 0; done < target.length; ) {
+  for (let done = 0; done < target.length;) {
     const from = offset + done
     const count = Math.min(target.length - done, step - (from % blockBytes))
     const {position, bytes} = storedRange(section, from, count)

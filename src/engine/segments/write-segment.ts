@@ -134,7 +134,7 @@ async function orderOf(input: SegmentInput, sources: readonly Source[], pause: T
   const origins = {sources: shared(), rows: shared()}
   const newRows = sources.map(({count}) => new Int32Array(count).fill(-1))
   for (let row = 0; row < count; await pause()) {
-    for (const end = Math.min(count, row + rowsBetweenPauses); row < end; ) {
+    for (const end = Math.min(count, row + rowsBetweenPauses); row < end;) {
       // Takes rows from the source with the lowest docid, until another source has a lower one. Such runs are mostly long.
       const heads = runs.map(({rows, docids, taken}) => docids[rows[taken] ?? -1] ?? Infinity)
       const source = heads.indexOf(Math.min(...heads))

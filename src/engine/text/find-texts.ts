@@ -162,7 +162,7 @@ async function mergeRanked(
   const isBetter = (a: Ranked, b: Ranked) =>
     a.text.score === b.text.score ? idOf(a) < idOf(b) : a.text.score > b.text.score
   const merged: Ranked[] = []
-  for (let inLeft = 0, inRight = 0; merged.length < topK; ) {
+  for (let inLeft = 0, inRight = 0; merged.length < topK;) {
     const [a, b] = [left[inLeft], right[inRight]]
     const next = a !== undefined && (b === undefined || isBetter(a, b)) ? left[inLeft++] : right[inRight++]
     if (next === undefined) break

@@ -60,7 +60,7 @@ export async function writeTextIndex(
   const discard = (discarded: readonly BlockFile[]) =>
     Promise.allSettled(discarded.flatMap((file) => [file.close(), disk.remove(file.path)]))
   try {
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       const {inverted, to} = await invert(rows, from, lengths, limits, pause)
       if (to === rows.count) {
         return await writeBlockFile(disk, join(folder, name), async (writer) => {

@@ -61,7 +61,7 @@ function gatherVectors(
   target: Uint8Array,
 ): void {
   const bytes = storedVectorBytes(shape)
-  for (let row = firstRow, end = firstRow + target.length / bytes; row < end; ) {
+  for (let row = firstRow, end = firstRow + target.length / bytes; row < end;) {
     const [source = -1, first = 0, offset] = [origins.sources[row], origins.rows[row], (row - firstRow) * bytes]
     const stored = sources[source]
     assert(stored !== undefined, 'every row has a source')

@@ -67,7 +67,7 @@ export async function writePrivately(path: string, content: string | Uint8Array)
     if (!found.isFile()) return await file.writeFile(bytes)
     const {size} = found
     try {
-      for (let at = size; at < bytes.length; ) at += (await file.write(bytes, at, bytes.length - at, at)).bytesWritten
+      for (let at = size; at < bytes.length;) at += (await file.write(bytes, at, bytes.length - at, at)).bytesWritten
     } catch (thrown) {
       await file.truncate(size)
       throw thrown

@@ -94,7 +94,7 @@ export class ThreadShare {
   async #giveTurns(): Promise<void> {
     if (this.#isGivingTurns) return
     this.#isGivingTurns = true
-    for (let isFinishing = false; this.#finishing.length + this.#waiting.length > 0; ) {
+    for (let isFinishing = false; this.#finishing.length + this.#waiting.length > 0;) {
       const pauseMs = this.#pausedUntilMs - this.clock.nowMs()
       if (pauseMs >= 1) await this.clock.sleep(pauseMs)
       isFinishing = this.#finishing.length > 0 && (!isFinishing || this.#waiting.length === 0)

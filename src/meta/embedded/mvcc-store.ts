@@ -171,7 +171,7 @@ export class MvccStore {
    * stops. Throws `CompactedFault`.
    */
   async *watch(range: KeyRange, fromRevision: number, signal: AbortSignal): AsyncGenerator<ChangeBatch, void, void> {
-    for (let next = fromRevision; !signal.aborted && !this.#feed.isClosed; ) {
+    for (let next = fromRevision; !signal.aborted && !this.#feed.isClosed;) {
       const view = this.#view
       if (next < view.compactRevision) throw new CompactedFault(view.compactRevision)
       if (next > view.revision) {

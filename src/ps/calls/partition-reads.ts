@@ -248,7 +248,7 @@ export class PartitionReads {
     const chunk = projection.vectors.length > 0 ? fetchChunkWithVectors : fetchChunk
     const size = new AnswerSize(bytesMax)
     const found: StoredDocument[] = []
-    for (let from = 0; from < ids.length; ) {
+    for (let from = 0; from < ids.length;) {
       if (from > 0) await nextTurn(this.clock)
       const some = ids.slice(from, from + this.#sizes.countAtOnce(projection, chunk))
       const byId = await coded('QUERY_ENGINE_ERR', async () => this.#engine.fetch(some, projection))

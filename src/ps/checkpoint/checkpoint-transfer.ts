@@ -157,7 +157,7 @@ async function fetchFile(
 ): Promise<void> {
   const pieceMax = rate === null ? pieceBytes : slowPieceBytes(rate)
   await withFile(disk, target, {create: true}, async (file) => {
-    for (let offset = await file.size(); offset < bytes; ) {
+    for (let offset = await file.size(); offset < bytes;) {
       const request = {partitionId, index, path, offset, length: Math.min(pieceMax, bytes - offset)}
       await rate?.take(request.length, signal)
       const piece = await rpc.call(from, 'checkpointBytes', request, {timeoutMs: callTimeoutMs, signal})

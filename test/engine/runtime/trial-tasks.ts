@@ -35,7 +35,7 @@ export const countSleeps: Task<{pauses: number}, number> = {
       Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(readFileSync('/proc/thread-self/status', 'utf8'))?.[1])
     const before = sleeps()
     for (let done = 0; done < pauses; done++) {
-      for (const endMs = performance.now() + 0.3; performance.now() < endMs; );
+      for (const endMs = performance.now() + 0.3; performance.now() < endMs;);
       await pause()
     }
     return sleeps() - before

@@ -105,7 +105,7 @@ export class ServerLife {
     if (!(await this.#tolerating(() => this.#start()))) return
     await this.#openPartition()
     const isCutShort = () => this.#isOver || (this.faults.losesPowerAfter && this.faults.hasFailed())
-    for (let done = 0; done < operations && !isCutShort(); ) done += await this.#runOperations()
+    for (let done = 0; done < operations && !isCutShort();) done += await this.#runOperations()
     if (ending === 'stop') await this.#tolerating(() => this.#stop())
   }
 

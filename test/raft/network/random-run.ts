@@ -163,7 +163,7 @@ export class RandomRun {
   #runUntilIdle(node: TestNode): void {
     node.holdsApply = false
     node.applyHeld()
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       const before = node.writing.length
       this.#take(node)
       more = node.writing.length > before

@@ -72,7 +72,7 @@ export async function deleteByIds(
 
 /** Repeats the request until nothing matches any more. */
 export async function deleteByFilter(calls: MasterCalls, space: SpaceName, filters: unknown): Promise<number> {
-  for (let deleted = 0; ; ) {
+  for (let deleted = 0; ;) {
     const total = await deleteSome(calls, space, {filters, limit: deletedAtOnce}, deleted)
     if (total === 0) return deleted
     deleted += total

@@ -122,7 +122,7 @@ async function switchMember({env, signal}: Session, etcd: EtcdMaintenance, membe
       call,
     )
   await switchTo(scheme)
-  for (const endsAtMs = env.clock.nowMs() + switchTimeoutMs; env.clock.nowMs() < endsAtMs; ) {
+  for (const endsAtMs = env.clock.nowMs() + switchTimeoutMs; env.clock.nowMs() < endsAtMs;) {
     await env.clock.sleep(pollMs, signal)
     const now = (await etcd.currentMembers({signal}).catch(() => [])).find((one) => one.id === id)
     if (now !== undefined && uses(now, scheme) && (await isReachable(etcd, now, {signal}))) return

@@ -93,7 +93,7 @@ export class DocumentRound {
 
   async run(): Promise<void> {
     const {progress, parts} = this
-    for (let restarts = 0; progress.pass !== 'done'; ) {
+    for (let restarts = 0; progress.pass !== 'done';) {
       const {pass} = progress
       try {
         if (pass === 'source') await this.#pass(pass, (documents) => this.#lookUpInTarget(documents))
@@ -131,7 +131,7 @@ export class DocumentRound {
     const [selection, limit] = side === 'source' ? [whole, idsAtOnce] : [this.#keys, keysPerPage]
     const pageAt = (cursor: string | null) =>
       this.parts.patiently(() => documentPage(calls, schema, selection, {cursor, limit}))
-    for (let next: Promise<DocumentPage> | null = pageAt(first); next !== null; ) {
+    for (let next: Promise<DocumentPage> | null = pageAt(first); next !== null;) {
       const page: DocumentPage = await next
       next = page.cursor === null ? null : pageAt(page.cursor)
       // A failure is thrown when the page is awaited.
@@ -204,7 +204,7 @@ export class DocumentRound {
   /** One request must not have an id twice, which documents of several date ranges may. */
   async #write(upserts: UpsertCalls<SentDocument>, documents: readonly DocumentRecord[]): Promise<void> {
     const fields = vectorFields(this.parts.space)
-    for (let left = documents; left.length > 0; ) {
+    for (let left = documents; left.length > 0;) {
       const batch = new Set(new Map(left.map((document) => [idOf(document), document])).values())
       left = left.filter((document) => !batch.has(document))
       const refused = await upserts.upsert(
