@@ -1,5 +1,5 @@
 import {getHeapSpaceStatistics, setFlagsFromString} from 'node:v8'
-import {runInNewContext} from 'node:vm'
+import {measureMemory, runInNewContext} from 'node:vm'
 import {systemClock} from '../clock.js'
 import {threadShare} from '../tasks/thread-share.js'
 import {lowerThreadPriority, v8Threads} from './threads.js'
@@ -9,6 +9,8 @@ export function tuneV8ForServing(): void {
   // The heap may grow to three times its live size before a full collection. A server's heap is small, and V8 counts the buffers of
   // requests towards its limit, so under upserts it would otherwise be collected several times a second.
   setFlagsFromString('--heap-growing-percent=200')
+  // Without this, V8 also starts a full collection for every 64 MB of buffers, and a load takes a third longer.
+  setFlagsFromString('--external-memory-accounted-in-global-limit')
   // Each new thread and each new kind of load makes V8 compile for a second or more, on several cores at once.
   for (const thread of v8Threads()) lowerThreadPriority(thread)
   // Less inlining than the default of 920 bytes halves the compile time, and requests are no slower.
@@ -33,6 +35,15 @@ export function shortenGcPauses(): void {
   // After a burst, V8 would allocate some objects of every request in the old generation. They would keep ended requests alive until a
   // full collection, and a minor one would take 4 ms instead of 0.5.
   setFlagsFromString('--no-allocation-site-pretenuring')
+}
+
+/** Starts an incremental collection, which does not block the thread. Node.js offers that only as part of a measurement. */
+export function startFullCollection(): void {
+  // Users can do nothing about the warning that the function is experimental.
+  const {emitWarning} = process
+  process.emitWarning = () => {}
+  measureMemory({execution: 'eager'}).catch(() => {})
+  process.emitWarning = emitWarning
 }
 
 let collect: ((options?: {type: 'minor'}) => void) | undefined
