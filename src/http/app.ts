@@ -16,12 +16,13 @@
  */
 
 import {once} from 'node:events'
-import {createServer, type IncomingMessage, type Server, type ServerResponse} from 'node:http'
+import type {IncomingMessage, Server, ServerResponse} from 'node:http'
 import {createServer as createTlsServer} from 'node:https'
 import findMyWay from 'find-my-way'
 import {sentence} from '../entity/sentence.js'
 import type {Env} from '../env/env.js'
 import type {TlsListenOptions} from '../env/net/network.js'
+import {createServer} from '../env/net/node-http.js'
 import type {Random} from '../env/random.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import type {RequestLog} from '../requests/request-log.js'

@@ -1,10 +1,10 @@
 /** What an etcd tells over HTTP. */
 
-import {get} from 'node:http'
 import {get as getSecurely} from 'node:https'
 import {text} from 'node:stream/consumers'
 import {withoutScheme} from '../entity/server.js'
 import type {Clock} from '../env/clock.js'
+import {get} from '../env/net/node-http.js'
 import {withTimeout} from '../env/tasks/with-timeout.js'
 import {type EtcdTls, etcdTlsOptions, speaksNoTls} from './etcd-tls.js'
 

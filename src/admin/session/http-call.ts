@@ -44,7 +44,7 @@ export async function httpCall(
   url: string,
   {headers, body, tls, silenceMs, probeEveryMs, ...how}: HttpCall,
 ): Promise<HttpReply> {
-  const {request} = url.startsWith('https:') ? await import('node:https') : await import('node:http')
+  const {request} = url.startsWith('https:') ? await import('node:https') : await import('../../env/net/node-http.js')
   const secure = tls === null ? {} : tlsOptions(tls)
   // Node announces the body of a DELETE only if its length is given.
   const length = body === null ? {} : {'content-length': String(Buffer.byteLength(body))}

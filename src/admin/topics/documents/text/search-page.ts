@@ -3,12 +3,13 @@
  *
  * Only requests that read are passed on, and with the browser's own account, never with that of the command.
  */
-import {request as httpRequest, type IncomingMessage} from 'node:http'
+import type {IncomingMessage} from 'node:http'
 import {request as httpsRequest} from 'node:https'
 import {pipeline} from 'node:stream/promises'
 import {isObject} from '../../../../entity/json.js'
 import {limits} from '../../../../entity/limits.js'
 import {sentence} from '../../../../entity/sentence.js'
+import {request as httpRequest} from '../../../../env/net/node-http.js'
 import {CodedError, notFound, paramError, toCodedError} from '../../../../errors/coded-error.js'
 import {App, closeApp, listen} from '../../../../http/app.js'
 import {paramFault} from '../../../../http/envelope.js'
