@@ -11,7 +11,7 @@ const tableRows = 2_000
 const pairs = [
   ['parse a command line', '@oclif/core', './dist/src/cli/parameters/usual-line.js'],
   ['read from etcd', 'etcd3', './dist/src/meta/etcd-reader/etcd-reader.js'],
-  ['ask a master', 'undici', 'node:http'],
+  ['ask a master', 'undici', './dist/src/env/net/node-http.js'],
 ] as const
 
 export async function librariesBench(): Promise<Row[]> {
