@@ -3,7 +3,7 @@
  * garbage, so a quiet thread would hold gigabytes of it for ever.
  */
 import type {Clock, Timer} from '../clock.js'
-import {startFullCollection} from './v8-settings.js'
+import {startFullGc} from './v8-settings.js'
 
 /** All requests within this interval share one collection. */
 const intervalMs = 2_000
@@ -29,6 +29,6 @@ export class GarbageSweep {
   #sweep(delays: number): void {
     const isPostponed = delays < delaysMax && this.hasSmallRequests()
     this.#timer = isPostponed ? this.clock.after(intervalMs, () => this.#sweep(delays + 1)) : null
-    if (!isPostponed) startFullCollection()
+    if (!isPostponed) startFullGc()
   }
 }

@@ -38,7 +38,7 @@ export function shortenGcPauses(): void {
 }
 
 /** Starts an incremental collection, which does not block the thread. Node.js offers that only as part of a measurement. */
-export function startFullCollection(): void {
+export function startFullGc(): void {
   // Users can do nothing about the warning that the function is experimental.
   const {emitWarning} = process
   process.emitWarning = () => {}
