@@ -13,7 +13,7 @@
 import type {Env} from '../env/env.js'
 import {CodedError, toCodedError} from '../errors/coded-error.js'
 import {isLeaseGone} from './etcd-refusal.js'
-import type {KeyValue, Lease, LeaseId, MetaStore} from './store.js'
+import type {CallOptions, KeyValue, Lease, LeaseId, MetaStore} from './store.js'
 import {isTemporaryFailure} from './when-reachable.js'
 
 export type LeaseState = 'registered' | 'suspect' | 'lost'
@@ -81,7 +81,8 @@ export class LeaseKeeper {
   /** Replaces the value. If this fails, the next renewal writes it. */
   async update(value: string): Promise<void> {
     this.#value = new TextEncoder().encode(value)
-    if (this.#lease !== null && this.#state !== 'lost') await this.#converge(this.#lease.id, this.#stopping.signal)
+    if (this.#lease !== null && this.#state !== 'lost')
+      await this.#converge(this.#lease.id, {signal: this.#stopping.signal})
   }
 
   /** Revokes the lease, which deletes the key. */
@@ -113,7 +114,7 @@ export class LeaseKeeper {
           lease = await this.store.grantLease(ttlSeconds, {signal})
           this.#remember(lease.id)
         }
-        await this.#converge(lease.id, signal)
+        await this.#converge(lease.id, {signal})
         this.#lease = lease
         this.#renewSoon = backoffMs > backoffFirstMs
         this.#become('registered')
@@ -140,11 +141,15 @@ export class LeaseKeeper {
     if (signal.aborted) return
     const sentAtMs = clock.nowMs()
     const leftMs = this.#state === 'lost' ? ttlMs : Math.max(1, this.#renewedAtMs + ttlMs - sentAtMs)
+    const untilSuspectMs = leftMs - ttlMs / 3
+    if (this.#renewSoon && untilSuspectMs <= 0) this.#become('suspect')
+    // The state changes only between attempts, so none lasts beyond the time at which the lease becomes suspect or lost.
+    const timeoutMs = Math.min(ttlMs / 3, untilSuspectMs > 0 ? untilSuspectMs : leftMs)
     try {
-      const leftSeconds = await this.store.renewLease(id, {signal, timeoutMs: Math.min(ttlMs / 3, leftMs)})
+      const leftSeconds = await this.store.renewLease(id, {signal, timeoutMs})
       if (leftSeconds === 0) return this.#lose('the lease has expired')
       this.#renewedAtMs = sentAtMs
-      await this.#converge(id, signal)
+      await this.#converge(id, {signal, timeoutMs: ttlMs / 3})
       this.#renewSoon = false
       this.#become('registered')
     } catch (thrown) {
@@ -152,19 +157,17 @@ export class LeaseKeeper {
       const {errorName, message} = toCodedError(thrown)
       log.debug('meta.lease.not_renewed', {key, reason: message})
       this.#renewSoon = true
-      // The age at the next attempt. The present age would not do: a timeout may fire a moment before its time.
-      const nextAgeMs = this.ageMs + backoffFirstMs
       if (errorName === 'GUARD_FAILED') this.#lose(message)
-      else if (nextAgeMs >= ttlMs) this.#lose('the lease could not be renewed in time', lease)
-      else if (nextAgeMs >= (ttlMs * 2) / 3) this.#become('suspect')
+      // The next attempt would come too late. A timeout at the end of the lease may also fire a moment before it.
+      else if (this.ageMs + backoffFirstMs >= ttlMs) this.#lose('the lease could not be renewed in time', lease)
     }
   }
 
   /** Makes the key have this keeper's value under its lease. */
-  async #converge(lease: LeaseId, signal: AbortSignal): Promise<void> {
+  async #converge(lease: LeaseId, limits: CallOptions): Promise<void> {
     const {key, mayTake} = this.options
     for (let conflict = 0; conflict < conflictsMax; conflict++) {
-      const held = await this.store.get(key, {signal})
+      const held = await this.store.get(key, limits)
       const value = this.#value
       const isOwn = held !== null && held.lease !== null && this.#ownLeases.has(held.lease)
       if (isOwn && held.lease === lease && Buffer.compare(held.value, value) === 0) return
@@ -175,7 +178,7 @@ export class LeaseKeeper {
           compare: [{key, target: 'modRevision', equals: held?.modRevision ?? 0}],
           then: [{type: 'put', key, value, lease}],
         },
-        {signal},
+        limits,
       )
       if (succeeded) return
     }
