@@ -142,8 +142,9 @@ export class LeaseKeeper {
     const sentAtMs = clock.nowMs()
     const leftMs = this.#state === 'lost' ? ttlMs : Math.max(1, this.#renewedAtMs + ttlMs - sentAtMs)
     const untilSuspectMs = leftMs - ttlMs / 3
+    // Only a retry marks the lease as suspect: a first attempt is late if this process was paused, and usually succeeds.
     if (this.#renewSoon && untilSuspectMs <= 0) this.#become('suspect')
-    // The state changes only between attempts, so none lasts beyond the time at which the lease becomes suspect or lost.
+    // The state changes only between attempts, so an attempt times out when the next change is due.
     const timeoutMs = Math.min(ttlMs / 3, untilSuspectMs > 0 ? untilSuspectMs : leftMs)
     try {
       const leftSeconds = await this.store.renewLease(id, {signal, timeoutMs})

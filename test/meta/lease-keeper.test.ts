@@ -6,8 +6,8 @@ import {LeaseKeeper} from '../../src/meta/lease-keeper.js'
 import {property} from '../harness/property.js'
 
 /**
- * Returns when each state of a lease of 6 s began. The store answers so many calls, and each later one fails after `failsAfterMs`.
- * The start takes one call, and a renewal two.
+ * Returns the time at which a 6 s lease entered each state. The store answers the first `answers` reads and renewals, and each later
+ * one fails after `failsAfterMs`. The keeper reads its key at the start and after each renewal, and retries after 100 ms.
  */
 async function stateTimes(answers: number, failsAfterMs: (timeoutMs: number) => number) {
   let nowMs = 0
