@@ -23,7 +23,7 @@ import {type StartPlace, serverData, serversMax, startData} from '../../src/conf
 import {type NodeId, namedNodeIdMax, nodeId} from '../../src/entity/ids.js'
 import {sentence} from '../../src/entity/sentence.js'
 import {writePrivately} from '../../src/env/files/private-file.js'
-import {isDetached, startDetached, tellProgress} from '../../src/env/process/detached.js'
+import {isDetached, requireStartable, startDetached, tellProgress} from '../../src/env/process/detached.js'
 import {removeOwnPidFile} from '../../src/env/process/pid-file.js'
 import {SystemdUnit, supervisionOf} from '../../src/env/process/systemd.js'
 import {endWithStarter, workerNumber} from '../../src/env/process/worker-process.js'
@@ -171,7 +171,11 @@ A partition server keeps the node id of its data directory; a new server gets th
       onFinding: (found: ConfigFinding) => this.#tell(findingLine(found, translated)),
       onStep: (step: NodeStep) => showProgress(stepLine({...step, role: `${step.role}${number ? number + 1 : ''}`})),
       onWait: (wait: NodeWait) => showProgress(waitLines(wait, this.words, translated)),
-      onRestartAsked: () => signals.askForRestart(),
+      onRestartAsked: async () => {
+        // A supervisor may use another Node.js or another installation.
+        if (number !== null || isDetached(process.env)) await requireStartable()
+        signals.askForRestart()
+      },
     }
     const node = await this.#startNode(request, hooks)
     signals.whenStarted()

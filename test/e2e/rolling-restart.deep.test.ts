@@ -1,6 +1,7 @@
 /** What `node restart --all` says and refuses. `production.deep.test.ts` restarts a whole cluster. */
 import {spawnSync} from 'node:child_process'
-import {readFile, writeFile} from 'node:fs/promises'
+import {mkdtempDisposable, readFile, rm, symlink, writeFile} from 'node:fs/promises'
+import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {binary, TestCluster} from '../harness/cluster.js'
@@ -84,4 +85,26 @@ describe('a rolling restart', {timeout: 300_000}, () => {
     expect(body.data).toMatchObject([{process: expect.stringMatching(/^router/), paused: []}])
     expect((await cluster.pids()).map((pid, at) => pid !== before[at])).toEqual([...Array(4).fill(false), true])
   })
+})
+
+test('a rolling restart stops no process whose program cannot start again', {timeout: 120_000}, async () => {
+  await using installation = await mkdtempDisposable(join(tmpdir(), 'program-'))
+  const program = join(installation.path, 'run.cjs')
+  await symlink(binary, program)
+  const cluster = await TestCluster.start({embedded: true, ps: 1, detached: true, program})
+  try {
+    await untilHealthy(cluster.conf)
+    const before = await cluster.pids()
+    await rm(program)
+    await writeFile(program, "console.error('needs a newer Node.js'); process.exit(1)")
+    const {body} = await runJson(['node', 'restart', '--all', '--yes', '--timeout', '5s', '--conf', cluster.conf])
+    expect(body.error?.code).toBe('NOT_YET')
+    await until('the log has the reason', async () => {
+      const {stdout} = await runCli(['node', 'logs', 'm1', '--conf', cluster.conf])
+      return /node.restart.refused.*needs a newer Node.js/.test(stdout)
+    })
+    expect(await cluster.pids()).toEqual(before)
+  } finally {
+    await cluster.stopDetached()
+  }
 })

@@ -3,9 +3,10 @@
  * message without a newline, which says that it is ready or why it failed.
  */
 
-import {type ChildProcess, spawn} from 'node:child_process'
+import {type ChildProcess, execFile, spawn} from 'node:child_process'
 import {closeSync, openSync, writeSync} from 'node:fs'
 import type {Readable} from 'node:stream'
+import {promisify} from 'node:util'
 import {childEnvironment} from './child-environment.js'
 
 /** The variable that tells the new process the pipe's file descriptor. */
@@ -46,6 +47,11 @@ export function startDetached(
     child.unref()
   }
   return {pid: child.pid ?? 0, word, leave}
+}
+
+/** Rejects if this program cannot be started again: its Node.js or its files are gone, or the installed version needs a newer Node.js. */
+export async function requireStartable(): Promise<void> {
+  await promisify(execFile)(process.execPath, [process.argv[1] ?? '', '--help'], {timeout: 60_000})
 }
 
 /** Whether this process was started in the background. */

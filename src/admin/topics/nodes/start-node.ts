@@ -54,7 +54,7 @@ export interface StartHooks {
   onFinding(finding: ConfigFinding): void
   onStep(step: NodeStep): void
   onWait(wait: NodeWait): void
-  onRestartAsked(): void
+  onRestartAsked(): Promise<void>
 }
 
 export interface ReadyNode {
@@ -137,7 +137,7 @@ export async function startRoles(env: Env, request: StartRequest, hooks: StartHo
       onRestartAsked: async () => {
         // With a file that has become invalid, the process would stop and not start again.
         requireConfig(await readConfig(env, request.conf))
-        hooks.onRestartAsked()
+        await hooks.onRestartAsked()
       },
     })
     const startMs = Math.round(env.clock.nowMs() - startedAtMs)
