@@ -175,6 +175,11 @@ A row that cannot be written does not stop the others: it is reported, and kept 
       const file = await openFile(this.env, path, options.reading, process.stdin)
       try {
         if (file.source.hasTitle) this.#note(job, sentence`left out of ${file.path}: the title above the header`)
+        for (const [name, type] of file.source.lostTypes ?? [])
+          this.#note(
+            job,
+            sentence`column ${name} of ${file.path} is a ${type} of pandas, and is read as an integer in that unit`,
+          )
         for (const name of withPaths(file.source, options.map).missingIn(file.head))
           this.#note(job, sentence`--map: none of the first ${file.head.length} rows of ${path} has a value at ${name}`)
         const prepared = target ?? (await this.#prepare(file, job, false))

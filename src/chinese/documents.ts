@@ -60,6 +60,8 @@ export const documentsChinese = {
   'it begins like a list in JSON, but is none': '开头像 JSON 列表，但不是列表',
   'it has half a character, which no encoding can store': '含有半个字符，任何编码都无法存储',
   'it repeats the header': '重复了表头',
+  'column {} of {} is a {} of pandas, and is read as an integer in that unit':
+    '{1} 的列 {0} 是 pandas 的 {2}，按该单位的整数读取',
   'left out of {}: the title above the header': '已略去 {0} 中表头上方的标题',
   'it looks like a code, but only its number is stored': '看起来是编码，但只存储其数值',
   'by its size, it is read in another unit of time than {}': '按其大小，读取时所用的时间单位与 {0} 不同',

@@ -30,7 +30,7 @@ const groupBytesMax = 1024 ** 3
 
 const unnamedIndex = '__index_level_0__'
 
-type ParquetRows = Pick<RowSource, 'columns' | 'types' | 'valueColumns' | 'pieces'>
+type ParquetRows = Pick<RowSource, 'columns' | 'types' | 'valueColumns' | 'lostTypes' | 'pieces'>
 
 /** `whole` has the unpacked bytes of `file`, whose `bytes.read` follows the rows. Errors: USAGE. */
 export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<ParquetRows> {
@@ -47,7 +47,8 @@ export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<Par
   const valueColumns = elements
     .filter((element) => element.converted_type === 'JSON' || element.logical_type?.type === 'VARIANT')
     .map(({name}) => name)
-  const range = rangeIndexOf(noteOf(metadata, 'pandas'), metadata.num_rows)
+  const pandas = noteOf(metadata, 'pandas')
+  const range = rangeIndexOf(pandas, metadata.num_rows)
   const index = range === null || columns.includes(range.name) ? null : range
   const rest = pieces(file, buffer, metadata, index)
   const first = (await rest.next()).value ?? []
@@ -59,7 +60,20 @@ export async function parquetRows(whole: DiskFile, file: FileBytes): Promise<Par
     yield first.splice(0)
     yield* rest
   }
-  return {columns: distinct(names), types: typesIn(metadata), valueColumns, pieces: all()}
+  return {
+    columns: distinct(names),
+    types: typesIn(metadata),
+    valueColumns,
+    lostTypes: lostTypesIn(pandas),
+    pieces: all(),
+  }
+}
+
+/** Parquet has no types for periods and durations, so pandas stores them as integers, and names their types in its note. */
+function lostTypesIn(note: unknown): Map<string, string> {
+  const columns = isObject(note) && Array.isArray(note.columns) ? note.columns.filter(isObject) : []
+  const lost = columns.filter(({numpy_type: type}) => /^(?:period|timedelta64|duration)\[/.test(String(type)))
+  return new Map(lost.map(({field_name: name, numpy_type: type}) => [String(name), String(type)]))
 }
 
 /** Leaves out a type that this version does not know, so that the values of its column decide. */

@@ -37,6 +37,8 @@ export interface RowSource {
   readonly types?: ReadonlyMap<string, string>
   /** The columns of a table that have values, as all of JSON do: a text in them is a text, whatever it looks like. */
   readonly valueColumns?: readonly string[]
+  /** By column, its type in pandas, if the file has only integers for that type. */
+  readonly lostTypes?: ReadonlyMap<string, string>
   /** Pieces of rows, each small enough to be held in memory. To be read once. */
   readonly pieces: AsyncIterable<readonly Row[]>
   /** Closes the file. Idempotent. */

@@ -4,6 +4,7 @@ import {mkdtemp, readFile, rm, writeFile} from 'node:fs/promises'
 import {createServer} from 'node:http'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
+import {parquetWriteBuffer} from 'hyparquet-writer'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
 import {TestCluster} from '../harness/cluster.js'
 import {freePorts} from '../harness/etcd.js'
@@ -141,6 +142,25 @@ describe('into a space that exists', () => {
       0,
       ['the title above the header', 'line 4: n 007: it looks like a code'],
     ])
+  })
+
+  test.each([
+    ['period[M]', true],
+    ['timedelta64[us]', true],
+    ['int64', false],
+  ])('a column that was a %s in pandas has a note: %s', async (type, hasNote) => {
+    const columnData = [
+      {name: 'id', data: ['c1']},
+      {name: 'n', data: [648n]},
+      {name: 'v', data: ['[1 2]']},
+    ]
+    const value = JSON.stringify({columns: [{field_name: 'n', numpy_type: type}]})
+    await writeFile(
+      path('pandas.parquet'),
+      new Uint8Array(parquetWriteBuffer({columnData, kvMetadata: [{key: 'pandas', value}]})),
+    )
+    const {code, stderr} = await runCli(words(path('pandas.parquet'), '--into', 'shop/items'))
+    expect([code, /column n of .* is a (.*) of pandas/.exec(stderr)?.[1]]).toEqual([0, hasNote ? type : undefined])
   })
 
   test('a document that only the server can judge is refused alone', async () => {
