@@ -13,7 +13,7 @@ import {type FileFormat, fileFormats} from '../../src/formats/row-source.js'
 export default class DocumentsExport extends DocumentsCommand<typeof DocumentsExport> {
   static override summary = 'Write all documents of a space, or those that match a filter, to a file.'
   static override description =
-    'The name of the file tells its format: .csv, .tsv, .json, .jsonl or .parquet, also with .gz. Importing it gives the same documents. An export that was interrupted goes on with --resume.'
+    'The name of the file tells its format: .csv, .tsv, .json, .jsonl or .parquet, also with .gz or .zst. Importing it gives the same documents. An export that was interrupted goes on with --resume.'
   static override examples = [
     '<%= config.bin %> documents export shop/products --to products.parquet',
     `<%= config.bin %> documents export shop/products --to cheap.csv.gz --filter 'price < 50'`,

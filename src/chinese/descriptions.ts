@@ -43,8 +43,8 @@ export const descriptionsChinese = {
     '执行全部检查，或指定的检查。缺少数据的检查会列为已跳过，绝不视为通过。\n\n退出码 0：没有问题，或仅有提示；10：有警告；11：有严重问题；8：没有发现问题，但集群没有回答部分检查所需的内容；4：无法执行任何检查。',
   'Shows how many documents match, and asks before it deletes them. They cannot be recovered.':
     '显示有多少文档符合条件，并在删除之前询问。删除后无法恢复。',
-  'The name of the file tells its format: .csv, .tsv, .json, .jsonl or .parquet, also with .gz. Importing it gives the same documents. An export that was interrupted goes on with --resume.':
-    '文件名决定格式：.csv、.tsv、.json、.jsonl 或 .parquet，也可以加 .gz。导入该文件得到相同的文档。中断的导出可用 --resume 继续。',
+  'The name of the file tells its format: .csv, .tsv, .json, .jsonl or .parquet, also with .gz or .zst. Importing it gives the same documents. An export that was interrupted goes on with --resume.':
+    '文件名决定格式：.csv、.tsv、.json、.jsonl 或 .parquet，也可以加 .gz 或 .zst。导入该文件得到相同的文档。中断的导出可用 --resume 继续。',
   'Exit code 3 if none of them exists, and 8 if some do not.': '一个都不存在时退出码为 3，有些不存在时为 8。',
   'Words are searched in all fields with a full-text index. If the space records a model (documents import --embed), their meaning is searched too, and both are ranked together. Words after the space show their hits as text to read, and --text as a table.\n\n_SCORE is the squared distance for the metric L2 and the number of differing bits for BINARYIVF, where less is nearer, and the dot product for InnerProduct, where more is nearer. With words, more is better.\n\n--explain shows how each partition searched instead of what was found: the server that answered, whether it used the index or compared every document, among how many candidates the hits were chosen, and the time in the engine and in all, in milliseconds.':
     '在所有带全文索引的字段中搜索词语。如果空间记录了模型（documents import --embed），也会按语义搜索，并将两者合并排序。词语写在空间之后时，结果显示为便于阅读的文本；使用 --text 时显示为表格。\n\n_SCORE：度量为 L2 时是距离的平方，索引为 BINARYIVF 时是不同的位数，越小越近；度量为 InnerProduct 时是点积，越大越近。按词语搜索时越大越好。\n\n--explain 不显示找到的文档，而是显示每个分区如何搜索：应答的服务器、是使用索引还是比较了每个文档、命中结果是从多少个候选中选出的，以及在引擎中和总共所用的时间（毫秒）。',

@@ -153,7 +153,8 @@ export const documentsChinese = {
     '{0} 被中断的导入使用的是另一个工作表、其他向量或其他选项',
   'it can be read in two ways; name the decimal sign: --decimal . or --decimal ,':
     '它有两种读法；请指明小数点符号：--decimal . 或 --decimal ,',
-  'an export needs a file, plain or with the ending .gz, not {}': '导出需要一个普通文件或以 .gz 结尾的文件，而不是 {0}',
+  'an export needs a file, plain or with the ending .gz or .zst, not {}':
+    '导出需要一个普通文件或以 .gz 或 .zst 结尾的文件，而不是 {0}',
   '{} has changed since its import was interrupted': '{0} 在导入中断之后已改变',
   '{} has elements of the type {}, not numbers': '{0} 的元素类型是 {1}，不是数字',
   '{} has no rows': '{0} 没有行',

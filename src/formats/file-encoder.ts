@@ -1,9 +1,9 @@
 /** Writes documents in the formats that `open-rows.ts` reads, so that reading gives the same values again. */
 import {Buffer} from 'node:buffer'
-import {gzipSync} from 'node:zlib'
 import {stringifyJson} from '../entity/json.js'
 import {sentence} from '../entity/sentence.js'
 import {misuse} from '../errors/coded-error.js'
+import {compressionOf} from './compression.js'
 import {type EncodedColumn, type EncodedDocument, type FileEncoder, tableValue} from './encoder.js'
 import {guarded} from './formula-guard.js'
 import {formatNamed} from './open-rows.js'
@@ -24,9 +24,23 @@ export function hasFormulaGuard(file: EncodedFile): boolean {
 }
 
 /** `state` is that of an interrupted export. Errors: USAGE. */
-export async function fileEncoder(file: EncodedFile, columns: readonly EncodedColumn[], state: Buffer | null) {
-  const encoder = await encoderOf(file, columns, state)
-  return /\.gz$/i.test(file.path) ? packedEncoder(encoder) : encoder
+export async function fileEncoder(
+  file: EncodedFile,
+  columns: readonly EncodedColumn[],
+  state: Buffer | null,
+): Promise<FileEncoder> {
+  const inner = await encoderOf(file, columns, state)
+  const {pack} = compressionOf(file.path)
+  const packIfAny = (bytes: Uint8Array) => (bytes.length === 0 ? bytes : pack(bytes))
+  return {
+    get state() {
+      return inner.state
+    },
+    // A file without any bytes would be neither gzip nor zstd.
+    begin: () => inner.begin().then(pack),
+    add: (documents) => inner.add(documents).then(packIfAny),
+    end: () => inner.end().then(packIfAny),
+  }
 }
 
 async function encoderOf(
@@ -89,19 +103,6 @@ function textEncoder(begin: string, textOf: (document: EncodedDocument) => strin
     begin: async () => Buffer.from(begin),
     add: async (documents) => Buffer.from(documents.map(textOf).join('')),
     end: async () => Buffer.from(end),
-  }
-}
-
-/** Each part is a gzip member of its own, so that a file can be continued. */
-function packedEncoder(inner: FileEncoder): FileEncoder {
-  const packed = (bytes: Uint8Array) => (bytes.length === 0 ? bytes : gzipSync(bytes))
-  return {
-    get state() {
-      return inner.state
-    },
-    begin: () => inner.begin().then(packed),
-    add: (documents) => inner.add(documents).then(packed),
-    end: () => inner.end().then(packed),
   }
 }
 

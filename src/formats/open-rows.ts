@@ -40,7 +40,7 @@ async function rowsOf(
 ): Promise<RowSource> {
   const {bytes, path, close} = file
   // Programs and people give a workbook the name of a CSV file, and the other way round.
-  const named = options.format ?? formatNamed(path.replace(/\.zst$/i, ''))
+  const named = options.format ?? formatNamed(path)
   const isZip = file.head.toString('latin1', 0, 4) === 'PK\x03\x04'
   const format = isZip ? 'xlsx' : named === null || named === 'xlsx' ? formatOf(file) : named
   if (options.sheet !== undefined && !isZip)
@@ -105,9 +105,9 @@ async function archiveRows(whole: DiskFile, file: FileBytes, options: ReadingOpt
   )
 }
 
-/** The format that a name ends with, also before `.gz`. */
+/** The format that a name ends with, also before `.gz` or `.zst`. */
 export function formatNamed(path: string): FileFormat | null {
-  const [, ending = ''] = /\.(\w+?)(?:\.gz)?$/i.exec(path) ?? []
+  const [, ending = ''] = /\.(\w+?)(?:\.gz|\.zst)?$/i.exec(path) ?? []
   const name = ending.toLowerCase()
   if (name === 'ndjson') return 'jsonl'
   if (name === 'tab') return 'tsv'

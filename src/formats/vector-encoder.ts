@@ -1,16 +1,16 @@
-/** Writes vectors as `.npy`, `.fvecs` or `.ivecs`, of 32-bit numbers, plain or gzipped. */
+/** Writes vectors as `.npy`, `.fvecs` or `.ivecs`, of 32-bit numbers, plain or compressed. */
 
 import {Buffer} from 'node:buffer'
-import {gzipSync} from 'node:zlib'
 import {sentence} from '../entity/sentence.js'
 import {misuse} from '../errors/coded-error.js'
+import {type Compression, compressionOf} from './compression.js'
 import {formatNamed} from './open-rows.js'
 
 const headerBytes = 128
 
 export class VectorEncoder {
   readonly #format: 'npy' | 'fvecs' | 'ivecs'
-  readonly #isPacked: boolean
+  readonly #compression: Compression
 
   /** Errors: USAGE if the name has another ending. */
   constructor(
@@ -21,7 +21,7 @@ export class VectorEncoder {
     if (format !== 'npy' && format !== 'fvecs' && format !== 'ivecs')
       throw misuse(sentence`--vectors ${path} does not end with .npy, .fvecs or .ivecs`)
     this.#format = format
-    this.#isPacked = /\.gz$/i.test(path)
+    this.#compression = compressionOf(path)
   }
 
   /** The beginning of the file. It is written again at the end, when the number of vectors is known. */
@@ -29,9 +29,7 @@ export class VectorEncoder {
     if (this.#format !== 'npy') return Buffer.alloc(0)
     const text = `{'descr': '<f4', 'fortran_order': False, 'shape': (${vectors}, ${this.dimension}), }`
     const start = Buffer.from([0x93, ...Buffer.from('NUMPY'), 1, 0, headerBytes - 10, 0])
-    const header = Buffer.concat([start, Buffer.from(`${text.padEnd(headerBytes - 11)}\n`)])
-    // Without compression, it has the same length both times.
-    return this.#isPacked ? gzipSync(header, {level: 0}) : header
+    return this.#compression.store(Buffer.concat([start, Buffer.from(`${text.padEnd(headerBytes - 11)}\n`)]))
   }
 
   add(vectors: readonly (readonly number[])[]): Uint8Array {
@@ -43,7 +41,7 @@ export class VectorEncoder {
       if (this.#format !== 'npy') bytes.writeInt32LE(this.dimension, start)
       for (const [index, element] of vector.entries()) this.#write(bytes, Number(element), start + before + index * 4)
     }
-    return this.#isPacked ? gzipSync(bytes) : bytes
+    return this.#compression.pack(bytes)
   }
 
   #write(bytes: Buffer, element: number, at: number): void {

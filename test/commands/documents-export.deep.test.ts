@@ -92,7 +92,7 @@ async function expectSame(file: string, ...flags: string[]): Promise<void> {
   expect(emptied.body.data).toEqual([{space: 'db/to', deleted: documents.length}])
 }
 
-test.each(['csv', 'jsonl.gz', 'parquet'])('%s gives the same documents again', async (ending) => {
+test.each(['csv', 'jsonl.gz', 'tsv.zst', 'parquet'])('%s gives the same documents again', async (ending) => {
   const file = path(`all.${ending}`)
   const exported = await command('export', 'db/from', '--to', file)
   expect([exported.body.error, exported.body.data]).toMatchObject([undefined, [{documents: documents.length}]])
@@ -108,7 +108,16 @@ test.each([0, 5, 1_000, 1_001])('--limit %i exports at most so many documents', 
   expect((await readFile(file, 'utf8')).split('\n')).toHaveLength(expected + 1)
 })
 
-test.each(['npy', 'npy.gz', 'fvecs.gz'])('vectors can have a file of their own: %s', async (ending) => {
+test.each([
+  ['gz', '1f8b'],
+  ['zst', '28b52ffd'],
+])('an export to .%s without documents is a valid file', async (ending, magic) => {
+  const file = path(`none.jsonl.${ending}`)
+  expect((await command('export', 'db/from', '--to', file, '--limit', '0')).code).toBe(0)
+  expect(await readFile(file, 'hex')).toMatch(new RegExp(`^${magic}`))
+})
+
+test.each(['npy', 'npy.gz', 'npy.zst', 'fvecs.gz'])('vectors can have a file of their own: %s', async (ending) => {
   const [rest, flags] = [path(`rest-${ending}.csv`), ['--vectors', path(`v.${ending}`)]]
   expect((await command('export', 'db/from', '--to', rest, ...flags)).code).toBe(0)
   expect((await readFile(rest, 'utf8')).split('\n')[0]).toBe('_id,t,i,l,f,d,when,tags,note')

@@ -68,8 +68,8 @@ export async function exportFile(session: Session, opened: OpenSpace, options: E
   const {calls, schema} = opened
   const {env} = session
   const {path, vectorsPath, filters} = options
-  if (/^-$|\.(?:zst|bz2|xz|zip)$/i.test(path))
-    throw misuse(sentence`an export needs a file, plain or with the ending .gz, not ${path}`)
+  if (/^-$|\.(?:bz2|xz|zip)$/i.test(path))
+    throw misuse(sentence`an export needs a file, plain or with the ending .gz or .zst, not ${path}`)
   const startedAtMs = env.clock.nowMs()
   const statePath = transferStatePath(session.options.stateDirectory, 'exports', resolve(path))
   if (options.resume) await undoHalfCompletion(env.disk, statePath, options)
