@@ -17,7 +17,7 @@ import {serversMax} from './config/own-servers.js'
 import {temporaryDirectory} from './env/files/temporary-directory.js'
 import {silentLog} from './env/log.js'
 import {systemEnv} from './env/system-env.js'
-import {isError, paramError} from './errors/coded-error.js'
+import {CodedError, isError, paramError} from './errors/coded-error.js'
 import {requireOptions} from './errors/known-options.js'
 import {startNode} from './node/cluster-node.js'
 
@@ -73,9 +73,13 @@ export async function startDatabase(options: DatabaseOptions = {}): Promise<Data
         ...{env, environment: {}, onStep: () => {}},
       })
       let stopped: Promise<void> | null = null
-      const stop = () => (stopped ??= node.stop().then(clear))
+      const calls = new AbortController()
+      // The client would otherwise retry until its timeout.
+      const endCalls = () =>
+        calls.abort(new CodedError('SERVICE_UNAVAILABLE', 'the database is stopped', {outcome: 'unknown'}))
+      const stop = () => (stopped ??= node.stop().finally(endCalls).then(clear))
       const url = `http://127.0.0.1:${ports.router}`
-      return {url, client: new Client(url), stop, [Symbol.asyncDispose]: stop}
+      return {url, client: new Client(url, {signal: calls.signal}), stop, [Symbol.asyncDispose]: stop}
     } catch (thrown) {
       if (isError(thrown, 'PORT_TAKEN') && starts < startsMax) continue
       await clear()

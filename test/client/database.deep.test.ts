@@ -19,6 +19,10 @@ test('reads see earlier writes, and a kept directory starts with all of its serv
     expect(await space.count()).toBe(n)
   }
   await first.stop()
+  await expect(space.count()).rejects.toMatchObject({
+    errorName: 'SERVICE_UNAVAILABLE',
+    detail: 'the database is stopped',
+  })
 
   last = await startDatabase({directory})
   expect(await last.client.space('db', 's').count()).toBe(150)
