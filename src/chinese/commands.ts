@@ -18,6 +18,8 @@ export const commandsChinese = {
   '--state {} does not exist without --live': '不使用 --live 时没有 --state {0}',
   'examples: --cpu 10s, --heap 10s': '例如：--cpu 10s, --heap 10s',
   'a node id or a configuration file is missing': '缺少节点 ID 或配置文件',
+  'node {} was started without a configuration file, and cannot be restarted alone':
+    '节点 {0} 启动时没有配置文件，不能单独重启',
   'node {} runs on another machine, or was started by another program': '节点 {0} 在其他机器上运行，或由其他程序启动',
   'example: vearchctl node restart ps1.toml': '例如：vearchctl node restart ps1.toml',
   'routers have no node id': 'router 没有节点编号',

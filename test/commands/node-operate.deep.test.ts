@@ -351,6 +351,11 @@ describe('node start --detach', () => {
     }
     await putStart(1, {...third, pid: 1})
     expect((await run('node', 'restart', '1', '--dry-run')).stderr).toContain('node 1 runs on another machine')
+    await putStart(1, {...first, conf: undefined})
+    expect((await json('node', 'restart', '1', '--dry-run')).body.error).toMatchObject({
+      message: expect.stringContaining('node 1 was started without a configuration file'),
+      hint: expect.stringContaining('vearchctl node restart --all'),
+    })
     await putStart(1, first)
     await putStart(3, {...third, pid: 1})
     expect((await run('node', 'restart', conf, '-y')).code).toBe(0)

@@ -54,11 +54,19 @@ export function restartCommand(
   // One of several processes cannot be started alone, but the process that started them replaces one that is killed.
   if (startsSeveral(started))
     return on(machine, pid && mayKill(id, snapshot, isForced) ? killCommand(pid) : 'vearchctl node restart --all')
+  const force = isForced ? ' --force=quorum' : ''
+  if (startedWithoutFile(id, metadata)) return on(machine, `vearchctl node restart --all${force}`)
   // The file would restart every server of the machine that was started with it.
   const isShared = [...metadata.startedServers].some(
     ([other, {value}]) => other !== id && value.conf === conf && value.ip === machine,
   )
-  return on(machine, `vearchctl node restart ${isShared ? id : shellWord(conf)}${isForced ? ' --force=quorum' : ''}`)
+  return on(machine, `vearchctl node restart ${isShared ? id : shellWord(conf)}${force}`)
+}
+
+/** Whether `node start` has started the server with the default configuration, and no systemd unit. */
+export function startedWithoutFile(id: NodeId, {startedServers}: Metadata): boolean {
+  const {command, conf, unit} = startedServers.get(id)?.value ?? {}
+  return command !== undefined && conf === undefined && unit === undefined
 }
 
 /** A kill bypasses the guards of `node restart`, so it is advised only if they would allow one. `isForced` waives the quorum. */

@@ -15,7 +15,7 @@ import {findHolder} from '../../../env/process/directory-lock.js'
 import {environmentOf, outputFileOf} from '../../../env/process/process-info.js'
 import {CodedError, configError, isError, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
 import {readIdentity} from '../../../ps/server/node-identity.js'
-import {mayKill, restartCommand} from '../../diagnosis/remedies/server-commands.js'
+import {mayKill, restartCommand, startedWithoutFile} from '../../diagnosis/remedies/server-commands.js'
 import {killCommand, startsSeveral} from '../../diagnosis/remedies/start-commands.js'
 import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {overrule, type Proposal, proposal} from '../../session/changes/proposal.js'
@@ -112,7 +112,9 @@ async function placeOfNode(session: Session, id: NodeId, snapshot: ClusterSnapsh
 }
 
 function startedOtherwise(id: NodeId, snapshot: ClusterSnapshot): Error {
-  const detail = sentence`node ${id} runs on another machine, or was started by another program`
+  const detail = startedWithoutFile(id, snapshot.metadata)
+    ? sentence`node ${id} was started without a configuration file, and cannot be restarted alone`
+    : sentence`node ${id} runs on another machine, or was started by another program`
   return misuse(detail, restartCommand(id, snapshot))
 }
 
