@@ -8,7 +8,7 @@
 require('./check-node.cjs')
 
 const {existsSync, readFileSync} = require('node:fs')
-const {enableCompileCache} = require('node:module')
+const {enableCompileCache, findPackageJSON} = require('node:module')
 const {availableParallelism} = require('node:os')
 const {join} = require('node:path')
 
@@ -31,6 +31,10 @@ if (argv.length === 1 && ['--version', '-V', 'version'].includes(argv[0])) {
     : 'install it again, without --ignore-scripts'
   process.stderr.write(`vearchctl is not compiled: ${how}\n`)
   process.exitCode = 1
+} else if (process.env.VEARCHCTL_START_CHECK !== undefined) {
+  // A server asks for this before it restarts itself. It loads most packages only when it needs them.
+  for (const name of Object.keys(require('../package.json').dependencies)) findPackageJSON(name, __filename)
+  if (existsSync(bundles)) loadServer()
 } else if (argv[0] === '__complete') {
   enableCompileCache()
   import('../dist/src/cli/completion/print-candidates.js').then(({printCandidates}) =>

@@ -23,8 +23,8 @@ export const routineChinese = {
   'give either servers or --all': '请指定服务器或 --all，二者取其一',
   'the check of the upgrade ends with {}': '升级检查的结果为 {0}',
   '{at}/{of} restarting {name}': '{at}/{of} 正在重启 {name}',
-  'waiting for {name} to start again; if it does not, see its log and vearchctl doctor':
-    '正在等待 {name} 重新启动；若未启动，请查看其日志和 vearchctl doctor',
+  'waiting for {name} to restart; if it does not, see its log and vearchctl doctor. If it has logged node.restart.refused, correct the cause and run this command again':
+    '正在等待 {name} 重新启动；若未启动，请查看其日志和 vearchctl doctor。如果日志中有 node.restart.refused，请排除原因后再次运行此命令',
   'waiting for {name}, which still runs an earlier version; if this lasts, install the package on {host}':
     '正在等待 {name}，它仍在运行较早版本；如果持续如此，请在 {host} 上安装软件包',
   'waiting for another node stop or node restart': '正在等待另一个 node stop 或 node restart',

@@ -24,7 +24,7 @@ describe('the page on configuration', () => {
 
   test('names every variable of the environment', async () => {
     const names = await Promise.all(['src', 'commands'].map((folder) => variablesIn(folder)))
-    const internal = new Set(['VEARCHCTL_READY_FD', 'VEARCHCTL_PROCESS', 'VEARCHCTL_DETACHED'])
+    const internal = new Set(['VEARCHCTL_READY_FD', 'VEARCHCTL_PROCESS', 'VEARCHCTL_DETACHED', 'VEARCHCTL_START_CHECK'])
     const isNamed = (name: string) => [page, commands].some((text) => text.includes(`\`${name}\``))
     expect([...new Set(names.flat())].filter((name) => !internal.has(name) && !isNamed(name))).toEqual([])
   })

@@ -1,9 +1,10 @@
 /** What `node restart --all` says and refuses. `production.deep.test.ts` restarts a whole cluster. */
 import {spawnSync} from 'node:child_process'
-import {mkdtempDisposable, readFile, rm, symlink, writeFile} from 'node:fs/promises'
+import {cp, mkdtempDisposable, readFile, symlink, writeFile} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, test} from 'vitest'
+import {packageRoot} from '../../src/env/process/package-root.js'
 import {binary, TestCluster} from '../harness/cluster.js'
 import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
@@ -89,21 +90,29 @@ describe('a rolling restart', {timeout: 300_000}, () => {
 
 test('a rolling restart stops no process whose program cannot start again', {timeout: 120_000}, async () => {
   await using installation = await mkdtempDisposable(join(tmpdir(), 'program-'))
-  const program = join(installation.path, 'run.cjs')
-  await symlink(binary, program)
-  const cluster = await TestCluster.start({embedded: true, ps: 1, detached: true, program})
+  const own = (name: string) => join(installation.path, name)
+  for (const name of ['bin', 'package.json']) await cp(join(packageRoot, name), own(name), {recursive: true})
+  for (const name of ['dist', 'node_modules']) await symlink(join(packageRoot, name), own(name))
+  const cluster = await TestCluster.start({embedded: true, ps: 1, detached: true, program: own('bin/run.cjs')})
+  const restart = ['node', 'restart', '--all', '--yes', '--conf', cluster.conf]
+  const manifest = JSON.parse(await readFile(own('package.json'), 'utf8'))
   try {
     await untilHealthy(cluster.conf)
     const before = await cluster.pids()
-    await rm(program)
-    await writeFile(program, "console.error('needs a newer Node.js'); process.exit(1)")
-    const {body} = await runJson(['node', 'restart', '--all', '--yes', '--timeout', '5s', '--conf', cluster.conf])
-    expect(body.error?.code).toBe('NOT_YET')
-    await until('the log has the reason', async () => {
-      const {stdout} = await runCli(['node', 'logs', 'm1', '--conf', cluster.conf])
-      return /node.restart.refused.*needs a newer Node.js/.test(stdout)
-    })
-    expect(await cluster.pids()).toEqual(before)
+    for (const [change, reason] of [
+      [{engines: {node: '>=999.0'}}, 'needs Node.js 999.0'],
+      [{dependencies: {absent: '1.0.0'}}, "Cannot find package 'absent'"],
+    ] as const) {
+      await writeFile(own('package.json'), JSON.stringify({...manifest, ...change}))
+      expect((await runJson([...restart, '--timeout', '5s'])).body.error?.code).toBe('NOT_YET')
+      await until('the log has the reason', async () => {
+        const {stdout} = await runCli(['node', 'logs', 'm1', '--conf', cluster.conf])
+        return new RegExp(`node.restart.refused.*${reason}`).test(stdout)
+      })
+      expect(await cluster.pids()).toEqual(before)
+    }
+    await writeFile(own('package.json'), JSON.stringify(manifest))
+    expect((await runJson(restart)).body.data).toHaveLength(before.length)
   } finally {
     await cluster.stopDetached()
   }

@@ -49,9 +49,11 @@ export function startDetached(
   return {pid: child.pid ?? 0, word, leave}
 }
 
-/** Rejects if this program cannot be started again: its Node.js or its files are gone, or the installed version needs a newer Node.js. */
+/** Rejects if this program cannot be started again: its Node.js, its files or its packages are gone, or the installed version needs a newer Node.js. */
 export async function requireStartable(): Promise<void> {
-  await promisify(execFile)(process.execPath, [process.argv[1] ?? '', '--help'], {timeout: 60_000})
+  // See `bin/run.cjs`. An earlier version ignores the variable, and prints its help.
+  const env = {...childEnvironment(), VEARCHCTL_START_CHECK: '1'}
+  await promisify(execFile)(process.execPath, [process.argv[1] ?? '', '--help'], {env, timeout: 60_000})
 }
 
 /** Whether this process was started in the background. */

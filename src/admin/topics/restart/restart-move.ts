@@ -28,7 +28,8 @@ import {runningBackups} from '../tasks/list-tasks.js'
 import {type ClusterProcess, clusterProcesses, execExample, processOfStep} from './cluster-processes.js'
 
 const say = texts({
-  'restart.return': 'waiting for {name} to start again; if it does not, see its log and vearchctl doctor',
+  'restart.return':
+    'waiting for {name} to restart; if it does not, see its log and vearchctl doctor. If it has logged node.restart.refused, correct the cause and run this command again',
   'restart.earlier':
     'waiting for {name}, which still runs an earlier version; if this lasts, install the package on {host}',
   'restart.stop': 'waiting for another node stop or node restart',
