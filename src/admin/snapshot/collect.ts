@@ -21,6 +21,7 @@ import type {PortState} from '../../env/net/port-state.js'
 import type {CallOptions, KeyValue, LeaseId, MetaStatus, MetaStore} from '../../meta/store.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
+import {productOfBuild} from '../session/product/product.js'
 import type {Metadata} from '../session/records/metadata.js'
 import {MetadataReader} from '../session/records/metadata-reader.js'
 import {
@@ -90,6 +91,8 @@ export interface SnapshotSources {
 
 /** The timeout is multiplied for a master that asks every server in turn, because it waits for the dead ones. */
 const masterTimeoutFactor = 4
+/** A server of Vearch never answers this program's protocol, so a call only tells whether it accepts the connection. */
+const vearchTimeoutMs = 200
 
 /** The sources, with the abort signal and the timeout of each request to them. */
 type Asking = SnapshotSources & AskOptions & {readonly knownSpaces?: KnownSpaces | undefined}
@@ -265,6 +268,11 @@ async function askLeases(asking: Asking, {servers, routers, locks}: Metadata): P
 
 async function askNodes(asking: Asking, metadata: Metadata): Promise<{nodes: NodeAnswers; isSignkeyRefused: boolean}> {
   const nodes = await askEachNode(asking, liveAddresses(metadata))
+  // A healthy server of Vearch is as silent as a frozen one.
+  for (const [id, given] of nodes) {
+    if (!given.answered && isThere(given.noAnswer) && isOfVearch(metadata.servers.get(id)?.value))
+      nodes.set(id, unanswered('notAsked', 'no master reports on them, perhaps because one is frozen', given.source))
+  }
   if (nodes.size === 0 || hasNodeReports({nodes})) return {nodes, isSignkeyRefused: false}
   const isSignkeyRefused = [...nodes.values()].some(refusesSignkey)
   const slow = {...asking, nodeTimeoutMs: asking.nodeTimeoutMs * masterTimeoutFactor}
@@ -338,6 +346,8 @@ async function askCertificates(asking: Asking, metadata: Metadata): Promise<Pres
   return asked.flat()
 }
 
+const isOfVearch = (server?: ServerAddress) => productOfBuild(server?.version)?.name === 'Vearch'
+
 function isImpostor(given: Answer<NodeReport> | undefined): boolean {
   return given?.answered === false && given.noAnswer.reason === 'impostor'
 }
@@ -366,7 +376,12 @@ async function askNode(asking: Asking, node: NodeId, server: ServerAddress): Pro
     answer(attempt, source, (signal) => report({timeoutMs: attempt.nodeTimeoutMs, signal}))
   // A server that runs listens at its ports for raft too, where the operating system accepts connections however frozen it is.
   const isTaken = async () => (await raftPorts(asking, server)).includes('closed')
-  const given = await askProcess(asking, authorityOf(host, port), ask, isTaken)
+  const briefly = {
+    ...asking,
+    nodeTimeoutMs: vearchTimeoutMs,
+    patienceMs: () => Math.min(vearchTimeoutMs, asking.patienceMs?.() ?? 0),
+  }
+  const given = await askProcess(isOfVearch(server) ? briefly : asking, authorityOf(host, port), ask, isTaken)
   if (!given.answered) {
     const {noAnswer} = given
     return (await isStarting(asking, server, noAnswer)) ? {...given, noAnswer: {...noAnswer, isStarting: true}} : given

@@ -170,6 +170,14 @@ test('servers with another protocol are queried through a master', async () => {
   expect(partitions.get(partitionId(7))?.replicas.get(nodeId(1))?.info?.raft_status?.Leader).toBe(1)
 })
 
+test('no server of Vearch is called frozen because a master waits for one of them', async () => {
+  const version = {build_version: 'v3.5.9', build_time: '0', commit_id: 'x'}
+  for (const node of [1, 2]) await record(node, await freeze(), {version})
+  const masters = [master({'/': {name: 'vearch', version}}), master(vearch)]
+  const {nodes} = await takeSnapshot({masters, portState: (address) => portState(addressIn(address), nodeTimeoutMs)})
+  expect([1, 2].map((node) => noAnswerReason(nodes, node))).toEqual(['notAsked', 'notAsked'])
+})
+
 test('a master that is late with its report on etcd is asked for it again', async () => {
   const {url, get} = master(vearch)
   let asked = 0
