@@ -62,6 +62,10 @@ export const documentsChinese = {
   'it repeats the header': '重复了表头',
   'column {} of {} is a {} of pandas, and is read as an integer in that unit':
     '{1} 的列 {0} 是 pandas 的 {2}，按该单位的整数读取',
+  'document {}, field {}: {}': '文档 {0}，字段 {1}：{2}',
+  'Vearch cannot return document {} of {}, whose vector has a number that is not finite':
+    'Vearch 无法返回 {1} 的文档 {0}：其向量含有非有限的数',
+  'write its vector again, or delete it': '请重新写入它的向量，或删除该文档',
   'left out of {}: the title above the header': '已略去 {0} 中表头上方的标题',
   'it looks like a code, but only its number is stored': '看起来是编码，但只存储其数值',
   'by its size, it is read in another unit of time than {}': '按其大小，读取时所用的时间单位与 {0} 不同',

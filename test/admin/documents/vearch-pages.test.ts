@@ -19,16 +19,28 @@ class ModelRouter {
   /** What a partition answers for each position in place of a document. */
   failure: string | null = null
   hasReports = true
+  /** The position in partition 1 whose vector Vearch cannot write as JSON. */
+  infinite: string | null = null
+  /** Further fields of every document. */
+  more = {}
 
   readonly calls = {
     get: async (path: string) => ({data: path.startsWith('/cache') ? this.#record() : this.#description()}),
-    call: async (_: string, path: string, body: {partition_id: number; document_ids: string[]}) => {
+    call: async (
+      _: string,
+      path: string,
+      body: {partition_id: number; document_ids: string[]; vector_value: boolean},
+    ) => {
       if (path !== '/document/query') throw new CodedError('SERVICE_UNAVAILABLE', 'status 404, not a router')
+      if (body.vector_value && body.partition_id === 1 && body.document_ids.includes(this.infinite ?? ''))
+        throw new CodedError('SERVICE_UNAVAILABLE', 'status 200, not a router')
       const documents = body.document_ids.map((at) => {
         const msg = this.failure ?? (Number(at) % 3 === 1 ? 'document_not_exist' : null)
-        return msg === null ? {_id: `${body.partition_id}-${at}`, code: Number(at)} : {_id: at, code: 404, msg}
+        return msg === null
+          ? {_id: `${body.partition_id}-${at}`, code: Number(at), ...this.more}
+          : {_id: at, code: 404, msg}
       })
-      return {data: {documents, total: documents.filter((one) => !('msg' in one)).length}}
+      return {data: {documents, total: documents.filter((one) => one._id.includes('-')).length}}
     },
   } as unknown as MasterCalls
 
@@ -67,6 +79,24 @@ test('every document comes once, with the fields that were asked for', async () 
 test('a filter is applied, also to a document that looks like an error', async () => {
   const filters = {operator: 'AND', conditions: [{field: 'code', operator: '=', value: 404}]}
   expect(await countDocuments(new ModelRouter().calls, name, filters)).toBe(1)
+})
+
+test.each([
+  [1_000, 668],
+  [1, 2],
+])('documents with an error code and a message are read, among %i positions', async (positions, count) => {
+  const router = Object.assign(new ModelRouter(), {positions: [positions, 0, 1], more: {code: 404, msg: 'not found'}})
+  expect(await readAll(router)).toHaveLength(count)
+})
+
+test('a document whose vector Vearch cannot return is named', async () => {
+  const router = Object.assign(new ModelRouter(), {infinite: '602'})
+  const selection = {filters: null, fields: null, hasVectors: true}
+  const read = async (cursor: string | null): Promise<unknown> => {
+    const page = await documentPage(router.calls, name, selection, {cursor, limit: 1})
+    return page.cursor && read(page.cursor)
+  }
+  await expect(read(null)).rejects.toThrow('Vearch cannot return document 1-602 of db/s')
 })
 
 test.each<[string, Partial<ModelRouter>, RegExp]>([

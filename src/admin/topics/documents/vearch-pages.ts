@@ -13,7 +13,7 @@ import {FieldType} from '../../../entity/field.js'
 import {isObject} from '../../../entity/json.js'
 import {sentence} from '../../../entity/sentence.js'
 import type {Space} from '../../../entity/space.js'
-import {CodedError, refused} from '../../../errors/coded-error.js'
+import {CodedError, isError, refused} from '../../../errors/coded-error.js'
 import {objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import {cachePath, spacePath} from '../entities/master-request.js'
@@ -35,7 +35,7 @@ const numbersAtOnce = 1_000_000
 /** The record of each space that is being read, from the router's cache. */
 const records = new WeakMap<SpaceName, Space>()
 
-/** Errors: SERVICE_UNAVAILABLE while a partition does not answer; GUARD_FAILED if it has another leader; PARAM_ERROR for the filter. */
+/** Errors: SERVICE_UNAVAILABLE while a partition does not answer; GUARD_FAILED if it has another leader; PARAM_ERROR for the filter, or an unreadable document. */
 export async function vearchPage(
   calls: MasterCalls,
   name: SpaceName,
@@ -83,23 +83,49 @@ async function beginningOf(calls: MasterCalls, {db, space}: SpaceName, partition
   return {partition, leader: Number(info.node_id), from: 0, to: Number(info.max_docid) + 1}
 }
 
-async function documentsAt(calls: MasterCalls, name: SpaceName, {partition, from, to}: Position, hasVectors: boolean) {
+async function documentsAt(
+  calls: MasterCalls,
+  name: SpaceName,
+  at: Position,
+  hasVectors: boolean,
+): Promise<DocumentRecord[]> {
+  const {partition, from, to} = at
   if (from >= to) return []
-  const {data} = await calls.call('POST', '/document/query', {
-    ...{db_name: name.db, space_name: name.space, partition_id: partition, vector_value: hasVectors},
-    document_ids: Array.from({length: to - from}, (_, at) => String(from + at)),
-  })
-  const items = objectsIn(data, 'documents')
-  // A document may have fields named `code` and `msg` too; `total` confirms what was taken for an error.
+  const reply = await calls
+    .call('POST', '/document/query', {
+      ...{db_name: name.db, space_name: name.space, partition_id: partition, vector_value: hasVectors},
+      document_ids: Array.from({length: to - from}, (_, offset) => String(from + offset)),
+    })
+    .catch((thrown: unknown) => {
+      // Vearch answers without a body if a vector has a number that JSON lacks.
+      if (hasVectors && isError(thrown, 'SERVICE_UNAVAILABLE') && thrown.detail.includes('status 200')) return null
+      throw thrown
+    })
+  if (reply === null) return inHalves(calls, name, at)
+  const items = objectsIn(reply.data, 'documents')
+  const total = isObject(reply.data) ? Number(reply.data.total) : 0
+  // A document may have fields named `code` and `msg` too; `total` confirms what is taken for an error.
   const errors = items.filter(
     ({_id: _, code, msg, ...rest}) => [404, 500].includes(code as number) && msg && Object.keys(rest).length === 0,
   )
-  const failure = errors.find(({msg}) => msg !== 'document_not_exist')
-  if (failure !== undefined) throw unavailable(partition, String(failure.msg))
-  const total = isObject(data) ? Number(data.total) : 0
-  if (items.length !== to - from || items.length - errors.length !== total)
-    throw unavailable(partition, `${items.length} answers and ${total} documents for ${to - from} positions`)
-  return items.filter((item) => !errors.includes(item))
+  const deleted = total === items.length ? [] : errors.filter(({msg}) => msg === 'document_not_exist')
+  if (items.length === to - from && items.length - deleted.length === total)
+    return items.filter((item) => !deleted.includes(item))
+  const failure = errors.find((item) => !deleted.includes(item))?.msg
+  throw unavailable(
+    partition,
+    String(failure ?? `${items.length} answers and ${total} documents for ${to - from} positions`),
+  )
+}
+
+/** Finds the document whose vector Vearch cannot return. Errors: PARAM_ERROR, which names it. */
+async function inHalves(calls: MasterCalls, name: SpaceName, at: Position): Promise<DocumentRecord[]> {
+  const half = (from: number, to: number) => documentsAt(calls, name, {...at, from, to}, true)
+  const middle = Math.floor((at.from + at.to) / 2)
+  if (middle > at.from) return [...(await half(at.from, middle)), ...(await half(middle, at.to))]
+  const [id, space] = [String((await documentsAt(calls, name, at, false))[0]?._id), `${name.db}/${name.space}`]
+  const detail = sentence`Vearch cannot return document ${id} of ${space}, whose vector has a number that is not finite`
+  throw new CodedError('PARAM_ERROR', detail, {hint: sentence`write its vector again, or delete it`})
 }
 
 function unavailable(partition: number, reason: string): CodedError {
