@@ -40,6 +40,7 @@ const notes: readonly (readonly [commands: readonly string[], note: string])[] =
     ['documents export', 'documents sample'],
     '[read every position](#read-documents), as do `count` and `delete` with `--filter`',
   ],
+  [['documents upsert'], 'refuses all documents if one has a number or a date that does not fit its field'],
   [['documents import'], 'with `--create`, makes no nullable fields: an empty cell becomes 0 or empty'],
   [
     ['backup list', 'backup show', 'backup verify'],

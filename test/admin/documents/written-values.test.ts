@@ -168,3 +168,7 @@ test.each<[keyof typeof FieldType, unknown[], string | null]>([
   const found = cells.map((cell) => doubt?.(cell)?.toString() ?? null)
   expect(found).toEqual([...cells.slice(1).fill(null), reason && expect.stringContaining(reason)])
 })
+
+test.each(['9999-12-31', '0001-01-01T00:00:00Z', '2262-04-12'])('the date %s does not fit a field', (cell) => {
+  expect(() => readerOf('date')(cell)).toThrow('dates from 1677-09-22 to 2262-04-11')
+})

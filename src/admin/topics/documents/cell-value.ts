@@ -4,7 +4,7 @@
  */
 import {Buffer} from 'node:buffer'
 import {FieldType} from '../../../entity/field.js'
-import {readDouble, readFloat, readInt, readLong} from '../../../entity/field-number.js'
+import {readDate, readDouble, readFloat, readInt, readLong} from '../../../entity/field-number.js'
 import {isObject, jsonOrNull, stringifyJson} from '../../../entity/json.js'
 import {indexedStringBytesMax, limits} from '../../../entity/limits.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
@@ -136,7 +136,11 @@ function dateIn(written: unknown, {dates}: Conventions, isTable: boolean): strin
   const text = isWhole ? String(cell) : typeof cell === 'string' ? cell : null
   const date = text === null ? null : writtenDate(text, dates)
   if (date === null) throw new CellFault(sentence`it is not a date, such as 2024-04-01 or 2024-04-01T08:00:00Z`)
-  return JSON.stringify(date)
+  // Vearch would store another date for one that does not fit.
+  return checked(date, FieldType.date, () => {
+    readDate(date)
+    return JSON.stringify(date)
+  })
 }
 
 function numberIn(cell: unknown, type: FieldType, {decimal, undecided = []}: Conventions): string | null {
@@ -180,10 +184,11 @@ function checked(text: string, type: FieldType, read: () => string): string {
     return read()
   } catch (thrown) {
     if (!(thrown instanceof RangeError)) throw thrown
-    const {whole, fitsDouble} = new Decimal(text)
     const isInteger = (type === FieldType.int || type === FieldType.long) && Number.isFinite(Number(text))
-    if (isInteger && whole === null && fitsDouble) throw new NarrowField(thrown.message, 'double')
-    if (isInteger && whole !== null && BigInt.asIntN(64, whole) === whole) throw new NarrowField(thrown.message, 'long')
+    if (!isInteger) throw new CellFault(thrown.message)
+    const {whole, fitsDouble} = new Decimal(text)
+    if (whole === null && fitsDouble) throw new NarrowField(thrown.message, 'double')
+    if (whole !== null && BigInt.asIntN(64, whole) === whole) throw new NarrowField(thrown.message, 'long')
     throw new CellFault(thrown.message)
   }
 }

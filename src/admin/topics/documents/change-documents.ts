@@ -3,14 +3,17 @@
  * documents were deleted before it.
  */
 
+import {numberReaders} from '../../../engine/filter/number-readers.js'
+import {FieldType} from '../../../entity/field.js'
 import {isObject, ownField} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError, misuse, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, misuse, paramError, toCodedError} from '../../../errors/coded-error.js'
 import type {Listing} from '../../session/listing.js'
 import {objectsAmong, objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
 import type {SpaceName} from '../entities/space-row.js'
 import {type DocumentSchema, documentKey} from './document-schema.js'
+import {isVearchRouter} from './open-space.js'
 import {idsAtOnce} from './read-documents.js'
 
 export interface WrittenDocument {
@@ -28,6 +31,9 @@ export async function upsertDocuments(
   documents: readonly unknown[],
 ): Promise<Listing<WrittenDocument>> {
   const {db, space, ranges} = schema
+  // Our routers refuse such a number themselves. Vearch stores another one.
+  const overflow = firstOverflow(schema, documents)
+  if (overflow !== null && (await isVearchRouter(calls))) throw paramError(overflow)
   const {data} = await calls.call('POST', '/document/upsert', {db_name: db, space_name: space, documents})
   const items = objectsIn(data, 'document_ids')
   if (items.length !== documents.length) {
@@ -50,6 +56,22 @@ export async function upsertDocuments(
   const failed = rows.filter(({error}) => error !== null).length
   const warnings: Text[] = failed === 0 ? [] : [sentence`${failed} of ${rows.length} documents were not written`]
   return {rows, source: null, warnings}
+}
+
+/** Describes the first number or date that its field cannot hold; null if there is none. */
+function firstOverflow({fields}: DocumentSchema, documents: readonly unknown[]): Text | null {
+  for (const [at, document] of documents.entries()) {
+    for (const {name, type} of fields) {
+      const values = isObject(document) ? [ownField(document, name) ?? []].flat() : []
+      try {
+        for (const value of values) numberReaders.get(type === FieldType.vector ? FieldType.float : type)?.read(value)
+      } catch (thrown) {
+        const {message} = thrown as RangeError
+        if (/does not fit|not finite/.test(message)) return sentence`document ${at + 1}, field ${name}: ${message}`
+      }
+    }
+  }
+  return null
 }
 
 /** One request deletes so many documents in each partition at most. */

@@ -30,12 +30,15 @@ export async function openSpace(session: Session, name: SpaceName): Promise<Open
 async function gapsOf(calls: MasterCalls, {reported, ranges}: DocumentSchema): Promise<Text[]> {
   const {partitions = 0, partitionNum = 0, isGreen = false} = reported ?? {}
   const of = partitionNum * (ranges?.upperBounds.length ?? 1)
-  if (isGreen || partitions >= of) return []
-  const {data} = await calls.get('/')
-  if (productOfBuild(isObject(data) ? data.version : null)?.name !== 'Vearch') return []
+  if (isGreen || partitions >= of || !(await isVearchRouter(calls))) return []
   return [
     sentence`the answer may be incomplete: only ${partitions} of ${of} partitions respond, and Vearch leaves out the others`,
   ]
+}
+
+export async function isVearchRouter(calls: MasterCalls): Promise<boolean> {
+  const {data} = await calls.get('/')
+  return productOfBuild(isObject(data) ? data.version : null)?.name === 'Vearch'
 }
 
 /** Tries `fallback` if the usual source is late or cannot be reached. If that has nothing either, the usual source decides. */
