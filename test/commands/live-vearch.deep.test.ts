@@ -74,7 +74,10 @@ async function followDoctor(stopped: number[] = []): Promise<string[]> {
     }
     return findings.length === 0
   }
-  await until('doctor finds nothing', isMended, 90_000, 3_000)
+  await until('doctor finds nothing', isMended, 90_000, 3_000).catch(async (cause) => {
+    const left = stringifyJson(await rowsOf('doctor'))
+    throw new Error(`after ${[...new Set(followed)].join('; ')}, doctor finds ${left}`, {cause})
+  })
   return followed
 }
 
@@ -285,19 +288,6 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       await untilHealthy()
     })
 
-    test('for a leader that was removed by hand, and for the replica that is missing then', async () => {
-      const [{id, leader} = {}] = (await rowsOf('partitions list')).filter(({space}) => space === 'three')
-      await vearch
-        .ask('POST', '/partitions/change_member', {partition_ids: [id], node_id: leader, method: 1})
-        .catch(() => {})
-      for (const [code, advice] of [
-        ['VC104', /repair VC104/],
-        ['VC103', /add-replica/],
-      ] as const)
-        expect((await command((await adviceOf(code, advice)).replace('vearchctl ', ''))).code).toBe(0)
-      await untilHealthy()
-    })
-
     describe('in a space with two replicas', () => {
       const content = async () => {
         const file = join(directory, `two-${exports++}.jsonl`)
@@ -381,6 +371,20 @@ describe.skipIf(vearchProgram === undefined)('on a real Vearch', () => {
       expect(await rowsOf(advice.replace('vearchctl ', ''))).toContainEqual(
         expect.objectContaining({partition: partitions[0]?.id, verdict: 'orphan'}),
       )
+    })
+
+    // This comes last, because Vearch's raft sometimes elects no leader afterwards, which would fail every later test too.
+    test('for a leader that was removed by hand, and for the replica that is missing then', async () => {
+      const [{id, leader} = {}] = (await rowsOf('partitions list')).filter(({space}) => space === 'three')
+      await vearch
+        .ask('POST', '/partitions/change_member', {partition_ids: [id], node_id: leader, method: 1})
+        .catch(() => {})
+      for (const [code, advice] of [
+        ['VC104', /repair VC104/],
+        ['VC103', /add-replica/],
+      ] as const)
+        expect((await command((await adviceOf(code, advice)).replace('vearchctl ', ''))).code).toBe(0)
+      await untilHealthy()
     })
   })
 })
