@@ -12,7 +12,7 @@ const gzip: Compression = {pack: (bytes) => gzipSync(bytes), store: (bytes) => g
 
 const zstd: Compression = {
   pack: (bytes) => zstdCompressSync(bytes, {params: {[constants.ZSTD_c_checksumFlag]: 1}}),
-  // The library has no level for this. RFC 8878: magic number, a single segment and its size, the header of a raw last block.
+  // zstd has no compression level that only stores. RFC 8878: magic number, a single segment and its size, the header of a raw last block.
   store: (bytes) =>
     Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x20, bytes.length, (bytes.length << 3) | 1, bytes.length >> 5, 0, ...bytes]),
 }

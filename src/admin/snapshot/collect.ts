@@ -21,7 +21,7 @@ import type {PortState} from '../../env/net/port-state.js'
 import type {CallOptions, KeyValue, LeaseId, MetaStatus, MetaStore} from '../../meta/store.js'
 import {authorityOf} from '../../node/etcd-spec.js'
 import type {PsCaller} from '../../rpc/ps-api.js'
-import {productOfBuild} from '../session/product/product.js'
+import {isVearchBuild} from '../session/product/product.js'
 import type {Metadata} from '../session/records/metadata.js'
 import {MetadataReader} from '../session/records/metadata-reader.js'
 import {
@@ -268,9 +268,9 @@ async function askLeases(asking: Asking, {servers, routers, locks}: Metadata): P
 
 async function askNodes(asking: Asking, metadata: Metadata): Promise<{nodes: NodeAnswers; isSignkeyRefused: boolean}> {
   const nodes = await askEachNode(asking, liveAddresses(metadata))
-  // A healthy server of Vearch is as silent as a frozen one.
+  // Vearch's servers never answer this protocol, so their silence does not mean that they are frozen.
   for (const [id, given] of nodes) {
-    if (!given.answered && isThere(given.noAnswer) && isOfVearch(metadata.servers.get(id)?.value))
+    if (!given.answered && isThere(given.noAnswer) && isVearchBuild(metadata.servers.get(id)?.value.version))
       nodes.set(id, unanswered('notAsked', 'no master reports on them, perhaps because one is frozen', given.source))
   }
   if (nodes.size === 0 || hasNodeReports({nodes})) return {nodes, isSignkeyRefused: false}
@@ -346,8 +346,6 @@ async function askCertificates(asking: Asking, metadata: Metadata): Promise<Pres
   return asked.flat()
 }
 
-const isOfVearch = (server?: ServerAddress) => productOfBuild(server?.version)?.name === 'Vearch'
-
 function isImpostor(given: Answer<NodeReport> | undefined): boolean {
   return given?.answered === false && given.noAnswer.reason === 'impostor'
 }
@@ -381,7 +379,8 @@ async function askNode(asking: Asking, node: NodeId, server: ServerAddress): Pro
     nodeTimeoutMs: vearchTimeoutMs,
     patienceMs: () => Math.min(vearchTimeoutMs, asking.patienceMs?.() ?? 0),
   }
-  const given = await askProcess(isOfVearch(server) ? briefly : asking, authorityOf(host, port), ask, isTaken)
+  const address = authorityOf(host, port)
+  const given = await askProcess(isVearchBuild(server.version) ? briefly : asking, address, ask, isTaken)
   if (!given.answered) {
     const {noAnswer} = given
     return (await isStarting(asking, server, noAnswer)) ? {...given, noAnswer: {...noAnswer, isStarting: true}} : given

@@ -5,7 +5,7 @@ import type {PartitionInfo, RaftStatus, ServerStats} from '../../entity/report.j
 import type {Clock} from '../../env/clock.js'
 import {toCodedError} from '../../errors/coded-error.js'
 import {objectsAmong, objectsIn} from '../session/loose-json.js'
-import {productOfBuild} from '../session/product/product.js'
+import {isVearchBuild} from '../session/product/product.js'
 import {type Answer, answered, failed, type Source, unanswered} from './answer.js'
 import {
   type MasterReport,
@@ -107,8 +107,8 @@ export async function serversOfMaster(
   const paths = ['/', '/servers', '/cluster/stats', '/cluster/health?detail=true']
   const [self, servers, stats, health] = await Promise.all(paths.map(dataOrNull))
   if (!isObject(self) || self.name !== cluster) return null
-  // Vearch's master waits for a frozen server, and so would the next master.
-  if (servers === null && productOfBuild(self.version)?.name !== 'Vearch') return null
+  // While a server is frozen, `/servers` times out at every master of Vearch, so return no reports instead of trying the next.
+  if (servers === null && !isVearchBuild(self.version)) return null
   const detailed = detailsIn(health)
   for (const info of replicasIn(stats)) detailed.set(`${info.raft_status.NodeID} ${info.pid}`, info)
   const reports = new Map<NodeId, Answer<NodeReport>>()

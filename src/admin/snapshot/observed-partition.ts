@@ -10,7 +10,7 @@ import {everyPartition} from '../../entity/partition-change.js'
 import {isUnderWay, type ReplicaChange} from '../../entity/replica-change.js'
 import type {PartitionInfo, RaftStatus, UnopenedReplica} from '../../entity/report.js'
 import type {Space} from '../../entity/space.js'
-import {productOfBuild} from '../session/product/product.js'
+import {isVearchBuild} from '../session/product/product.js'
 import type {StoredRecord, UnreadableRecord} from '../session/records/metadata.js'
 import type {Source} from './answer.js'
 import type {DiskPartition} from './reports.js'
@@ -98,7 +98,7 @@ export function observedPartitions(facts: SnapshotFacts): ReadonlyMap<PartitionI
   }
   for (const [node, answer] of facts.nodes) {
     if (!answer.answered) continue
-    const isOfVearch = productOfBuild(facts.metadata.servers.get(node)?.value.version)?.name === 'Vearch'
+    const isOfVearch = isVearchBuild(facts.metadata.servers.get(node)?.value.version)
     const origin = {source: answer.source, ...(isOfVearch && {isOfVearch})}
     for (const info of answer.value.partitions) Object.assign(replicaOf(info.pid, node), {info}, origin)
     for (const replica of answer.value.unopened ?? []) replicaOf(replica.partition_id, node).unopened = replica

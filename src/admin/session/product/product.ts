@@ -25,6 +25,10 @@ export function productOfBuild(build: unknown): Product | null {
   return {name: time || commit || /^v\d/.test(version) ? 'Vearch' : 'vearchctl', version}
 }
 
+export function isVearchBuild(build: unknown): boolean {
+  return productOfBuild(build)?.name === 'Vearch'
+}
+
 /** If any of them is Vearch, its limits hold for the cluster. */
 export function productAmong(products: readonly (Product | null)[]): Product | null {
   return products.find((product) => product?.name === 'Vearch') ?? products.find((product) => product !== null) ?? null

@@ -136,7 +136,7 @@ function dateIn(written: unknown, {dates}: Conventions, isTable: boolean): strin
   const text = isWhole ? String(cell) : typeof cell === 'string' ? cell : null
   const date = text === null ? null : writtenDate(text, dates)
   if (date === null) throw new CellFault(sentence`it is not a date, such as 2024-04-01 or 2024-04-01T08:00:00Z`)
-  // Vearch would store another date for one that does not fit.
+  // Vearch does not check the range: a date outside it overflows.
   return checked(date, FieldType.date, () => {
     readDate(date)
     return JSON.stringify(date)

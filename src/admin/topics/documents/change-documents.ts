@@ -31,7 +31,7 @@ export async function upsertDocuments(
   documents: readonly unknown[],
 ): Promise<Listing<WrittenDocument>> {
   const {db, space, ranges} = schema
-  // Our routers refuse such a number themselves. Vearch stores another one.
+  // Our routers refuse a value that is out of range. In Vearch it overflows without an error.
   const overflow = firstOverflow(schema, documents)
   if (overflow !== null && (await isVearchRouter(calls))) throw paramError(overflow)
   const {data} = await calls.call('POST', '/document/upsert', {db_name: db, space_name: space, documents})

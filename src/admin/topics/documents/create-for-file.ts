@@ -3,7 +3,7 @@ import {joined, sentence, type Text} from '../../../entity/sentence.js'
 import {misuse, tolerating} from '../../../errors/coded-error.js'
 import {objectsIn} from '../../session/loose-json.js'
 import type {MasterCalls} from '../../session/master-calls.js'
-import {productOfBuild} from '../../session/product/product.js'
+import {isVearchBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
 import {dbPath, type MasterRequest} from '../entities/master-request.js'
 import {createDb, createSpace} from '../entities/requests.js'
@@ -55,7 +55,7 @@ export async function creationFor(
   const plain = isChunks ? spaceForChunks(ofRows) : ofRows
   const vector = await embedded(documentFields(plain.fields, plain.indexes))
   const proposed = vector === null ? plain : {...plain, fields: [...plain.fields, vector]}
-  const isVearch = servers.some(({server}) => isObject(server) && productOfBuild(server.version)?.name === 'Vearch')
+  const isVearch = servers.some(({server}) => isObject(server) && isVearchBuild(server.version))
   const space = isVearch ? spaceForVearch(proposed) : proposed
   checkRows(file, {...into, fields: documentFields(space.fields, space.indexes), documents: 0}, options)
   if (file.isFile) await session.onItsOwnTime(() => checkPairing(session.env, file.path, options))

@@ -4,7 +4,7 @@ import {sentence, type Text} from '../../../entity/sentence.js'
 import {CodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
 import type {MasterCalls} from '../../session/master-calls.js'
-import {productOfBuild} from '../../session/product/product.js'
+import {isVearchBuild} from '../../session/product/product.js'
 import type {Session} from '../../session/session.js'
 import {inNodeTime} from '../../snapshot/asking.js'
 import type {SpaceName} from '../entities/space-row.js'
@@ -38,7 +38,7 @@ async function gapsOf(calls: MasterCalls, {reported, ranges}: DocumentSchema): P
 
 export async function isVearchRouter(calls: MasterCalls): Promise<boolean> {
   const {data} = await calls.get('/')
-  return productOfBuild(isObject(data) ? data.version : null)?.name === 'Vearch'
+  return isVearchBuild(isObject(data) ? data.version : null)
 }
 
 /** Tries `fallback` if the usual source is late or cannot be reached. If that has nothing either, the usual source decides. */

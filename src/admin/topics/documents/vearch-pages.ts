@@ -97,7 +97,7 @@ async function documentsAt(
       document_ids: Array.from({length: to - from}, (_, offset) => String(from + offset)),
     })
     .catch((thrown: unknown) => {
-      // Vearch answers without a body if a vector has a number that JSON lacks.
+      // Vearch answers without a body if a vector contains an infinite number.
       if (hasVectors && isError(thrown, 'SERVICE_UNAVAILABLE') && thrown.detail.includes('status 200')) return null
       throw thrown
     })
