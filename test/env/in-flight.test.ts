@@ -25,3 +25,18 @@ test('what was taken does not survive a collection of young garbage, even if the
   collectGarbage('young')
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(4_000_000)
 })
+
+test('nor does anything else that many calls leave behind', () => {
+  const calls = new InFlight<object>()
+  const call = {}
+  collectGarbage('all')
+  collectGarbage('all')
+  const before = process.memoryUsage().heapUsed
+  // A `Map` leaves about 7 MB of replaced tables.
+  for (let id = 0; id < 100_000; id++) {
+    calls.add(id, call)
+    calls.take(id - 3)
+  }
+  collectGarbage('young')
+  expect(process.memoryUsage().heapUsed - before).toBeLessThan(500_000)
+})
