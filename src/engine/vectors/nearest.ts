@@ -8,6 +8,7 @@
  *
  * Whatever the plan, a score comes from the full vector by one kernel, so it is the same on every path and every replica.
  */
+import {Buffer} from 'node:buffer'
 import type {RowSet} from '../bitmap.js'
 import type {VectorSearch} from '../engine.js'
 import {damagedFile} from '../files/block-format.js'
@@ -40,7 +41,7 @@ export type NearestSearch = Omit<VectorSearch, 'field' | 'filter' | 'projection'
 /** Queries are spread over several threads only if each gets this much work. */
 const taskMicrosMin = 1_000
 /** A query is not copied for the sake of this many other bytes in its buffer, which is the size of Node's buffer pool. */
-const spareBytesMax = 8 * 1024
+const spareBytesMax = Buffer.poolSize
 
 /**
  * Returns for each query the best `topK` rows within the score bounds, best first, and those that tie with the last
