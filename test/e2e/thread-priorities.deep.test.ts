@@ -45,7 +45,7 @@ describe.runIf(hasSlices && getPriority() >= 0)('the time slice', () => {
   /** Shortens the slice of a new process, and returns its scheduler statistics and those of its child. */
   function shortenedUnder(...launcher: [string, ...string[]]): string[] {
     const script = `
-      const {shortenTimeSlice} = await import(${JSON.stringify(join(packageRoot, 'dist/src/env/process/threads.js'))})
+      const {shortenTimeSlice} = await import(${JSON.stringify(join(packageRoot, 'dist/src/env/process/time-slice.js'))})
       shortenTimeSlice()
       child_process.execFileSync('cat', ['/proc/' + process.pid + '/sched', '/proc/self/sched'], {stdio: 'inherit'})`
     const [program, ...words] = launcher
