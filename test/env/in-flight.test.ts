@@ -26,7 +26,7 @@ test('what was taken does not survive a collection of young garbage, even if the
   expect(process.memoryUsage().heapUsed - before).toBeLessThan(4_000_000)
 })
 
-test('nor does anything else that many calls leave behind', () => {
+test('many calls leave nothing that survives a collection of young garbage', () => {
   const calls = new InFlight<object>()
   const call = {}
   collectGarbage('all')
