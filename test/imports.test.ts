@@ -60,7 +60,6 @@ const owners: Readonly<Record<string, RegExp>> = {
   aws4fetch: /^src\/backup\/s3-store\.ts$/,
   '@zvec/zvec': /^src\/conversion\/zvec-reader-main\.ts$/,
   'prom-client': /^src\/metrics\//,
-  koffi: /^src\/env\/process\/libc\.ts$/,
   lmdb: /^src\/meta\/embedded\//,
   'find-my-way': /^src\/http\//,
   '@iarna/toml': /^src\/config\/toml-syntax\.ts$/,

@@ -3,24 +3,24 @@
  * pages of 4 KiB most of those reads miss the TLB.
  */
 import {readFileSync} from 'node:fs'
-import {libcFunction} from './libc.js'
+import {libc} from './libc.js'
 
 const settingPath = '/sys/kernel/mm/transparent_hugepage/enabled'
 /** `MADV_HUGEPAGE`. */
 const advice = 14
 
-let madvise: ((memory: Uint8Array, bytes: number, advice: number) => number) | null | undefined
+let madvise: ((memory: Uint8Array, bytes: bigint, advice: number) => number) | null | undefined
 
 /** `memory` begins at a page, and has not been written yet. Does nothing where the request is needless or cannot be made. */
 export function preferHugePages(memory: Uint8Array): void {
   if (madvise === undefined) madvise = loadMadvise()
-  madvise?.(memory, memory.length, advice)
+  madvise?.(memory, BigInt(memory.length), advice)
 }
 
 function loadMadvise() {
   try {
     const isOnRequest = readFileSync(settingPath, 'utf8').includes('[madvise]')
-    return isOnRequest ? libcFunction('int madvise(void *, size_t, int)') : null
+    return isOnRequest ? libc().getFunction('madvise', {arguments: ['pointer', 'u64', 'i32']}) : null
   } catch {
     return null
   }

@@ -1,11 +1,11 @@
-/** Functions of glibc for which Node.js has none. */
-import {createRequire} from 'node:module'
-import {join} from 'node:path'
-import type * as Koffi from 'koffi'
-import {packageRoot} from './package-root.js'
+/** The C library, for functions that Node.js lacks. */
+import type {DynamicLibrary} from 'node:ffi'
+import {withoutWarnings} from './warnings.js'
 
-/** `declaration` is in C. Throws if the optional package `koffi` is missing, or the C library is not glibc. */
-export function libcFunction(declaration: string) {
-  const koffi: typeof Koffi = createRequire(join(packageRoot, 'package.json'))('koffi')
-  return koffi.load('libc.so.6').func(declaration)
+let library: DynamicLibrary | undefined
+
+/** Throws if Node.js was built or started without `node:ffi`. */
+export function libc(): DynamicLibrary {
+  library ??= withoutWarnings(() => process.getBuiltinModule('node:ffi').dlopen(null).lib)
+  return library
 }

@@ -4,7 +4,7 @@
  */
 import type {Timer} from '../clock.js'
 import type {Env} from '../env.js'
-import {libcFunction} from './libc.js'
+import {libc} from './libc.js'
 
 const intervalMs = 10_000
 /** Above this share of a core, the process counts as busy: it would soon need the memory again. */
@@ -15,7 +15,6 @@ const growthBytesMin = 32 * 1024 * 1024
 export class MemoryRelease {
   readonly #startBytes = process.memoryUsage.rss()
   #timer: Timer | null = null
-  #trim: ReturnType<typeof libcFunction> | null = null
 
   constructor(private readonly env: Pick<Env, 'clock' | 'log'>) {}
 
@@ -36,12 +35,18 @@ export class MemoryRelease {
 
   #release(): void {
     try {
-      this.#trim ??= libcFunction('int malloc_trim(size_t)')
-      // On another thread.
-      this.#trim.async(0, () => {})
+      startTrim()
     } catch (thrown) {
       this.stop()
       this.env.log.info('memory.release.unavailable', {error: String(thrown)})
     }
   }
+}
+
+/** `malloc_trim(0)` can take long, so it is the start routine of a new thread. If none can be created, the next attempt follows. */
+function startTrim(): void {
+  const create = libc().getFunction('pthread_create', {arguments: ['ptr', 'ptr', 'ptr', 'ptr'], return: 'i32'})
+  const thread = new BigUint64Array(1)
+  if (create(thread, null, libc().getSymbol('malloc_trim'), null) !== 0) return
+  libc().getFunction('pthread_detach', {arguments: ['u64']})(thread[0] as bigint)
 }

@@ -3,6 +3,7 @@ import {measureMemory, runInNewContext} from 'node:vm'
 import {systemClock} from '../clock.js'
 import {threadShare} from '../tasks/thread-share.js'
 import {lowerThreadPriority, v8Threads} from './threads.js'
+import {withoutWarnings} from './warnings.js'
 
 /** Makes V8's compiler and garbage collector delay the requests of a server less. */
 export function tuneV8ForServing(): void {
@@ -39,11 +40,7 @@ export function shortenGcPauses(): void {
 
 /** Starts an incremental collection, which does not block the thread. Node.js offers that only as part of a measurement. */
 export function startFullGc(): void {
-  // Users can do nothing about the warning that the function is experimental.
-  const {emitWarning} = process
-  process.emitWarning = () => {}
-  measureMemory({execution: 'eager'}).catch(() => {})
-  process.emitWarning = emitWarning
+  withoutWarnings(() => measureMemory({execution: 'eager'})).catch(() => {})
 }
 
 let collect: ((options?: {type: 'minor'}) => void) | undefined
