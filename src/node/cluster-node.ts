@@ -21,6 +21,7 @@ import {nodeRequest} from '../env/net/node-request.js'
 import {readKernels} from '../env/process/kernel-module.js'
 import {MemoryRelease} from '../env/process/memory-release.js'
 import type {OwnProcess} from '../env/process/own-process.js'
+import {shortenTimeSlice} from '../env/process/time-slice.js'
 import {tuneV8ForServing} from '../env/process/v8-settings.js'
 import type {CodedError} from '../errors/coded-error.js'
 import type {Console} from '../http/routes/console.js'
@@ -146,6 +147,7 @@ export async function startNode(given: NodeOptions): Promise<RunningNode> {
       addresses.push(...(await startRouter(parts, options.console?.(parts) ?? null, options.shared)))
     if (process !== undefined) {
       tuneV8ForServing()
+      shortenTimeSlice()
       readKernels()
       const release = new MemoryRelease(env)
       release.start()

@@ -18,7 +18,6 @@ import type {PartitionId} from '../entity/ids.js'
 import type {RequestRates, RequestRecord} from '../entity/request-record.js'
 import type {Env} from '../env/env.js'
 import {InFlight} from '../env/tasks/in-flight.js'
-import {threadShare} from '../env/tasks/thread-share.js'
 import {CodedError} from '../errors/coded-error.js'
 import {killedByOperator} from '../errors/passing-errors.js'
 import {RecentRates} from './recent-rates.js'
@@ -78,13 +77,11 @@ export class RequestLog implements RequestKeeper {
     const trace = tracing === undefined || tracing === null ? null : traceOf(tracing, start)
     const request = new RunningRequest(this, ++this.#lastNumber, this.clock.nowMs(), start, trace)
     this.#running.add(request.number, request)
-    threadShare(this.clock).requestBegins()
     return request
   }
 
   end(request: RunningRequest, isFailed: boolean): void {
     if (this.#running.take(request.number) === undefined) return
-    threadShare(this.clock).requestEnds()
     const nowMs = this.clock.nowMs()
     const ms = nowMs - request.startedAtMs
     this.rates.add(ms, isFailed, nowMs)

@@ -84,31 +84,3 @@ test('work that costs other threads more than itself is charged with a factor of
   await work('a', 0)
   expect(events).toEqual(['pause 4', 'a'])
 })
-
-test('idle work runs once in 32 requests, and only while none is under way', async () => {
-  const {share, events} = thread()
-  share.onIdle = () => events.push('idle')
-  const serve = (requests: number) => {
-    for (let left = requests; left > 0; left--) {
-      share.requestBegins()
-      share.requestEnds()
-    }
-  }
-  const calls = async () => {
-    for (let turn = 0; turn < 3; turn++) await nextTurn(systemClock)
-    return events.splice(0).length
-  }
-  serve(31)
-  expect(await calls()).toBe(0)
-  serve(5)
-  expect(await calls()).toBe(1)
-
-  serve(32)
-  await nextTurn(systemClock)
-  // This one was waiting in a socket.
-  share.requestBegins()
-  serve(100)
-  expect(await calls()).toBe(0)
-  share.requestEnds()
-  expect(await calls()).toBe(1)
-})

@@ -1,7 +1,6 @@
 import {describe, expect, test} from 'vitest'
 import {silentLog} from '../../src/env/log.js'
 import {systemRandom} from '../../src/env/random.js'
-import {threadShare} from '../../src/env/tasks/thread-share.js'
 import type {CodedError} from '../../src/errors/coded-error.js'
 import {RequestLog} from '../../src/requests/request-log.js'
 import type {RequestStart} from '../../src/requests/running-request.js'
@@ -119,18 +118,4 @@ describe('a request that an operator cancels', () => {
     expect(test.log.cancel(request.id)).toEqual([])
     expect(test.cancelled).toEqual([])
   })
-})
-
-test('the thread is idle when the last request has ended, even if another has ended twice', () => {
-  const test = new Log()
-  test.clock.soon = (callback) => callback()
-  let idle = 0
-  threadShare(test.clock).onIdle = () => idle++
-  const [first, last] = [test.begin(), test.begin()]
-  for (let request = 0; request < 40; request++) test.took(1)
-  first.end(true)
-  first.end(true)
-  expect(idle).toBe(0)
-  last.end(false)
-  expect(idle).toBe(1)
 })

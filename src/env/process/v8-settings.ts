@@ -1,4 +1,4 @@
-import {getHeapSpaceStatistics, setFlagsFromString} from 'node:v8'
+import {setFlagsFromString} from 'node:v8'
 import {measureMemory, runInNewContext} from 'node:vm'
 import {systemClock} from '../clock.js'
 import {threadShare} from '../tasks/thread-share.js'
@@ -16,22 +16,17 @@ export function tuneV8ForServing(): void {
   for (const thread of v8Threads()) lowerThreadPriority(thread)
   // Less inlining than the default of 920 bytes halves the compile time, and requests are no slower.
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=250')
+  // With the default of 3,000, the code of a search is still being compiled after 100,000 requests.
+  setFlagsFromString('--invocation-count-for-turbofan=300')
   // V8 shrinks the young generation of an idle server to 1 MB. Doubling it back takes longer than most bursts of requests last.
   setFlagsFromString('--semi-space-growth-factor=16')
   shortenGcPauses()
   threadShare(systemClock).collectYoung = () => collectGarbage('young')
-  threadShare(systemClock).onIdle = collectYoungEarly
-}
-
-/** Collects the young generation if it is two thirds full. V8 would do so at four fifths, while requests are under way. */
-export function collectYoungEarly(): void {
-  const young = getHeapSpaceStatistics().find(({space_name: name}) => name === 'new_space')
-  if (young !== undefined && young.space_used_size > 2 * young.space_available_size) collectGarbage('young')
 }
 
 /** For a process whose V8 threads have a low priority. */
 export function shortenGcPauses(): void {
-  // A parallel collection would wait for those threads.
+  // A parallel collection would wait for several of those threads. V8 may still give a part of it to one of them.
   setFlagsFromString('--no-parallel-scavenge')
   // After a burst, V8 would allocate some objects of every request in the old generation. They would keep ended requests alive until a
   // full collection, and a minor one would take 4 ms instead of 0.5.

@@ -22,16 +22,10 @@ const pauseFactorMax = 8
 const pauseMsMax = 250
 /** After this much large work, a minor garbage collection runs as a step of its own, while it is still short. */
 const collectAfterMs = 24
-/** `onIdle` is called at most once in so many requests, so that it adds little to the cost of each. */
-const requestsPerIdle = 32
 
 export class ThreadShare {
   /** Null leaves all collections to V8. */
   collectYoung: (() => void) | null = null
-  /** Work that would delay requests. It is called while none is under way, so never on a saturated server. */
-  onIdle: (() => void) | null = null
-  #requests = 0
-  #endedSinceIdle = 0
   readonly #waiting: (() => void)[] = []
   readonly #finishing: (() => void)[] = []
   #isGivingTurns = false
@@ -40,18 +34,6 @@ export class ThreadShare {
   #pausedUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(private readonly clock: Clock) {}
-
-  requestBegins(): void {
-    this.#requests++
-  }
-
-  requestEnds(): void {
-    this.#endedSinceIdle++
-    if (--this.#requests > 0 || this.#endedSinceIdle < requestsPerIdle || this.onIdle === null) return
-    this.#endedSinceIdle = 0
-    // The next turn reads the requests that have arrived meanwhile.
-    this.clock.soon(() => this.clock.soon(() => this.#requests === 0 && this.onIdle?.()))
-  }
 
   noteSmallRequest(): void {
     this.#smallAtMs = this.clock.nowMs()
