@@ -9,19 +9,12 @@ const settingPath = '/sys/kernel/mm/transparent_hugepage/enabled'
 /** `MADV_HUGEPAGE`. */
 const advice = 14
 
-let madvise: ((memory: Uint8Array, bytes: bigint, advice: number) => number) | null | undefined
-
-/** `memory` begins at a page, and has not been written yet. Does nothing where the request is needless or cannot be made. */
+/** `memory` begins at a page, and has not been written yet. Does nothing where the request is needless. */
 export function preferHugePages(memory: Uint8Array): void {
-  if (madvise === undefined) madvise = loadMadvise()
-  madvise?.(memory, BigInt(memory.length), advice)
-}
-
-function loadMadvise() {
   try {
-    const isOnRequest = readFileSync(settingPath, 'utf8').includes('[madvise]')
-    return isOnRequest ? libc().getFunction('madvise', {arguments: ['pointer', 'u64', 'i32']}) : null
+    if (!readFileSync(settingPath, 'utf8').includes('[madvise]')) return
+    libc().getFunction('madvise', {arguments: ['ptr', 'u64', 'i32']})(memory, BigInt(memory.length), advice)
   } catch {
-    return null
+    // Without that setting or `node:ffi`, the memory keeps small pages.
   }
 }
