@@ -123,8 +123,9 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
     twin: peers.get('one-core'),
   }
   const figures = await compare([...peers.values()], sides, set, share)
-  for (const [{name}, each] of figures) progress(`${set.name}, ${share} %: ${name}: ${figuresText(each)}`)
   const of = (name: string) => figures.get(peers.get(name) as Peer)
+  const textOf = (each: SearchFigures) => figuresText(each) + roundsText(of('own'), each)
+  for (const [{name}, each] of figures) progress(`${set.name}, ${share} %: ${name}: ${textOf(each)}`)
   const rivals = sides.rivals.flatMap((peer) => figures.get(peer) ?? []).filter(({recall}) => recall >= recallWanted)
   const best = (figure: 'perSecond' | 'p99Ms', choose: typeof Math.max) =>
     rivals.length === 0 ? undefined : choose(...rivals.map((rival) => rival[figure]))
@@ -133,7 +134,7 @@ async function searchRows(peers: ReadonlyMap<string, Peer>, set: DataSet, share:
     return Number.isNaN(times) ? [] : [goalRow(`processor time: ${name} / ${least}`, times.toFixed(2), times, goal)]
   }
   const rows = [
-    ...[...figures].map(([{name}, each]) => ({what: name, figure: figuresText(each)})),
+    ...[...figures].map(([{name}, each]) => ({what: name, figure: textOf(each)})),
     ...ratioRow('searches / baseline', of('own')?.perSecond, of('baseline')?.perSecond, 2.5),
     ...ratioRow('searches / best other', of('own')?.perSecond, best('perSecond', Math.max), 1),
     ...ratioRow('best other p99 / own', best('p99Ms', Math.min), of('own')?.p99Ms, 1),
@@ -180,6 +181,13 @@ function figuresText({
     .filter(([, ms]) => !Number.isNaN(ms))
     .map(([what, ms]) => `${ms.toFixed(2)} ms ${what}`)
   return [rates, ...times, `recall ${recall.toFixed(3)} (ef ${effort})`].join(', ')
+}
+
+/** Shows how certain the order of two p99s is. */
+function roundsText(own: SearchFigures | undefined, other: SearchFigures): string {
+  if (own === undefined || own === other || other.tailsMs.length === 0) return ''
+  const higher = other.tailsMs.filter((ms, round) => ms > (own.tailsMs[round] ?? Number.NaN))
+  return `, higher p99 than own in ${higher.length} of ${other.tailsMs.length} rounds`
 }
 
 /** No row unless both were measured. */

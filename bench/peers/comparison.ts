@@ -20,6 +20,11 @@ const [recallSearches, recallMsMax] = [500, 8_000]
 const effortMax = 1_000
 /** Figures are the medians of many short rounds, because the speed of a virtual machine changes within seconds. */
 const [rounds, rateMs, pacedMs] = [15, 250, 600]
+/**
+ * The median p99 of so few rounds differs by a fifth between runs, which cannot rank two servers that are close. So `own` and the
+ * rivals with less than this many times its p99 have more rounds, which count for the p99 alone.
+ */
+const [closeRatio, closeRounds] = [1.5, 45]
 /** In these, a server compiles the code for this kind of search. */
 const [firstWarmUpRounds, warmUpRounds, warmUpMs] = [5, 2, 1_000]
 /** A server has been idle while the others had their turns, so this much of its own turn is not measured. */
@@ -43,6 +48,8 @@ export interface SearchFigures extends Rate {
   readonly recall: number
   /** At half of the rate that it has reached just before; NaN for a contender that is neither `own` nor a rival. */
   readonly p99Ms: number
+  /** The p99 of each round, of which `p99Ms` is the median. */
+  readonly tailsMs: readonly number[]
   /** Of `own` alone, at half of the rate of the fastest rival. */
   readonly p99AtRivalsLoadMs: number
   readonly withFewClients: Rate
@@ -57,6 +64,15 @@ interface Sides {
 }
 
 type Searches = readonly Prepared<readonly number[]>[]
+
+interface Run {
+  readonly peer: Peer
+  readonly seconds: () => Promise<number>
+  readonly searches: Searches
+  readonly few: Rate[]
+  readonly all: Rate[]
+  readonly tails: number[]
+}
 
 const groupOf = (row: number) => row % 100
 
@@ -99,16 +115,15 @@ export async function compare(
   const ownRun = runs.find(({peer}) => peer === own)
   for (let round = 0; round < rounds; round++) {
     const rivalLoads = []
-    for (const {peer, seconds, searches, few, all, tails} of runs) {
-      await beginTurn(() => saturate(searches, fewClients, leadInMs))
-      few.push(await rateOf(seconds, searches, fewClients))
-      all.push(await rateOf(seconds, searches, clients))
-      // Half of a rate of some minutes ago could be all that the machine can do now.
-      const load = (higher(few, all).at(-1)?.perSecond ?? 0) / 2
-      if (peer === own || rivals.includes(peer)) tails.push(await pacedTurn(searches, load))
-      if (rivals.includes(peer)) rivalLoads.push(load)
+    for (const run of runs) {
+      const load = await turn(run, run === ownRun || rivals.includes(run.peer))
+      if (rivals.includes(run.peer)) rivalLoads.push(load)
     }
     if (rivals.length > 0) ownRun?.tailsAtRivals.push(await pacedTurn(ownRun.searches, Math.max(...rivalLoads)))
+  }
+  const close = runs.filter(({tails}) => median(tails) < closeRatio * median(ownRun?.tails ?? []))
+  for (let round = 0; round < closeRounds && close.length > 1; round++) {
+    for (const run of close) await turn(run, true)
   }
   return new Map(
     runs.map(({peer, effort, recall, few, all, tails, tailsAtRivals}) => [
@@ -116,13 +131,25 @@ export async function compare(
       {
         effort,
         recall,
-        ...medianRate(higher(few, all)),
+        ...medianRate(higher(few.slice(0, rounds), all.slice(0, rounds))),
         p99Ms: median(tails),
+        tailsMs: tails,
         p99AtRivalsLoadMs: median(tailsAtRivals),
-        withFewClients: medianRate(few),
+        withFewClients: medianRate(few.slice(0, rounds)),
       },
     ]),
   )
+}
+
+/** Adds the figures of one turn to the run. Returns the load for its p99. */
+async function turn({seconds, searches, few, all, tails}: Run, hasTail: boolean): Promise<number> {
+  await beginTurn(() => saturate(searches, fewClients, leadInMs))
+  few.push(await rateOf(seconds, searches, fewClients))
+  all.push(await rateOf(seconds, searches, clients))
+  // Half of a rate of some minutes ago could be all that the machine can do now.
+  const load = (higher(few, all).at(-1)?.perSecond ?? 0) / 2
+  if (hasTail) tails.push(await pacedTurn(searches, load))
+  return load
 }
 
 /** The garbage of the turn before would count against this peer: after a turn of gRPC calls, a minor collection takes 10 ms. */
