@@ -43,7 +43,7 @@ export class MemoryRelease {
   }
 }
 
-/** `malloc_trim(0)` can take long, so it is the start routine of a new thread. If none can be created, the next attempt follows. */
+/** `malloc_trim(0)` can take long, so it is the start routine of a new thread. Does nothing if no thread can be created. */
 function startTrim(): void {
   const create = libc().getFunction('pthread_create', {arguments: ['ptr', 'ptr', 'ptr', 'ptr'], return: 'i32'})
   const thread = new BigUint64Array(1)
