@@ -1,12 +1,10 @@
 import {spawnSync} from 'node:child_process'
-import {existsSync, readFileSync} from 'node:fs'
 import {join} from 'node:path'
 import {describe, expect, test} from 'vitest'
 import {packageRoot} from '../../src/env/process/package-root.js'
 import {canTrace} from '../chaos/strace.js'
+import {advisedSizes, givesHugePagesOnRequest} from '../harness/huge-pages.js'
 
-const hugePageSetting = '/sys/kernel/mm/transparent_hugepage/enabled'
-const hasHugePagesOnRequest = existsSync(hugePageSetting) && readFileSync(hugePageSetting, 'utf8').includes('[madvise]')
 const hasGlibc = 'glibcVersionRuntime' in (process.report.getReport() as {header: object}).header
 
 const moduleOf = (name: string) => `await import(${JSON.stringify(join(packageRoot, 'dist/src/env/process', name))})`
@@ -54,13 +52,12 @@ describe.runIf(hasGlibc)('freed memory', () => {
   })
 })
 
-test.runIf(hasHugePagesOnRequest)('huge pages are requested for exactly the given part of a shared memory', () => {
+test.runIf(givesHugePagesOnRequest)('huge pages are requested for exactly the given part of a shared memory', () => {
   const {stdout, stderr} = run(`
     const {preferHugePages} = ${moduleOf('huge-pages.js')}
     const {buffer} = new WebAssembly.Memory({initial: 200, maximum: 200, shared: true})
     preferHugePages(new Uint8Array(buffer, 65_536, 9_000 * 1_024))
     console.log(fs.readFileSync('/proc/self/smaps', 'utf8'))`)
-  const mappings = stdout.split(/^(?=Size:)/m).filter((each) => /^VmFlags:.* hg\b/m.test(each))
-  expect(mappings.map((each) => /\d+/.exec(each)?.[0])).toContain('9000')
+  expect(advisedSizes(stdout)).toContain(9_000 * 1_024)
   expect(stderr).toBe('')
 })

@@ -1,6 +1,6 @@
 /**
  * The requests, calls or tasks that are under way, by their numbers, in the order of their start. Most end in that order, so the
- * search for one is short. Taking one costs 2 to 4 µs for every 1,000 that are under way.
+ * search for one is short. Removing it shifts the later ones, which costs 2 to 4 µs for every 1,000.
  *
  * A `Map` or a `Set` would make every minor garbage collection of a busy server several times as long. V8 replaces the table of such a
  * collection after a few deletions, and each old table points to the next. Once one of them is in the old generation, all later ones

@@ -1,8 +1,9 @@
-import {existsSync, readFileSync} from 'node:fs'
+import {readFileSync} from 'node:fs'
 import {expect, test} from 'vitest'
 import {arenaThreadsMax, regionBytesMax} from '../../../src/engine/runtime/arena.js'
 import {Arenas, largeRegionBytesMin, smallRegionBytesMax} from '../../../src/engine/runtime/arenas.js'
 import type {Region} from '../../../src/engine/runtime/runtime.js'
+import {advisedSizes, givesHugePagesOnRequest} from '../../harness/huge-pages.js'
 import {SeededRandom, testSeed} from '../../harness/random.js'
 
 function watched(threads = 1) {
@@ -76,13 +77,8 @@ test.each([100, largeRegionBytesMin])('a region of %i bytes cannot be released t
   expect(() => arenas.release(region)).toThrow(/release/)
 })
 
-const hugePagesSetting = '/sys/kernel/mm/transparent_hugepage/enabled'
-const givesHugePagesOnRequest = existsSync(hugePagesSetting) && readFileSync(hugePagesSetting).includes('[madvise]')
-
 test.runIf(givesHugePagesOnRequest)('a large region asks for huge pages, and nothing around it does', () => {
   const kibibytes = 12_352
   const region = watched().arenas.allocate(kibibytes * 1024)
-  const mappings = readFileSync('/proc/self/smaps', 'utf8').matchAll(/^Size: +(\d+) kB[\s\S]*?^VmFlags:(.*)/gm)
-  const advised = [...mappings].filter(([, , flags]) => flags?.includes(' hg')).map(([, size]) => Number(size) * 1024)
-  expect(advised).toContain(region.bytes)
+  expect(advisedSizes(readFileSync('/proc/self/smaps', 'utf8'))).toContain(region.bytes)
 })
