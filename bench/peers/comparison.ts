@@ -8,7 +8,7 @@ import {collectGarbage} from '../../src/env/process/v8-settings.js'
 import type {DataSet} from '../engine/data-set.js'
 import {leastEffort, type RecallOf, recallAmong, topK} from '../engine/recall.js'
 import {throughput} from '../http.js'
-import {median} from '../table.js'
+import {mean, median} from '../table.js'
 import {clients, type Document, fewClients, type Peer, type Prepared} from './peer.js'
 import {serverClock} from './server-seconds.js'
 
@@ -18,7 +18,7 @@ const batch = 100
 const [recallSearches, recallMsMax] = [500, 8_000]
 /** pgvector takes no larger one. */
 const effortMax = 1_000
-/** Figures are the medians of many short rounds, because the speed of a virtual machine changes within seconds. */
+/** Figures are averages of many short rounds, because the speed of a virtual machine changes within seconds. */
 const [rounds, rateMs, pacedMs] = [15, 250, 600]
 /**
  * The median p99 of so few rounds differs by a fifth between runs, which cannot rank two servers that are close. So `own` and the
@@ -125,24 +125,27 @@ export async function compare(
   for (let round = 0; round < closeRounds && close.length > 1; round++) {
     for (const run of close) await turn(run, true)
   }
+  // A core has a fast and a slow state, and a median is one of the two: that of one core cannot be compared with that of several.
+  const average = twin === undefined ? median : mean
   return new Map(
     runs.map(({peer, effort, recall, few, all, tails, tailsAtRivals}) => [
       peer,
       {
         effort,
         recall,
-        ...medianRate(higher(few.slice(0, rounds), all.slice(0, rounds))),
+        ...averageRate(higher(few.slice(0, rounds), all.slice(0, rounds)), average),
         p99Ms: median(tails),
         tailsMs: tails,
         p99AtRivalsLoadMs: median(tailsAtRivals),
-        withFewClients: medianRate(few.slice(0, rounds)),
+        withFewClients: averageRate(few.slice(0, rounds), average),
       },
     ]),
   )
 }
 
 /** Adds the figures of one turn to the run. Returns the load for its p99. */
-async function turn({seconds, searches, few, all, tails}: Run, hasTail: boolean): Promise<number> {
+async function turn({peer, seconds, searches, few, all, tails}: Run, hasTail: boolean): Promise<number> {
+  peer.beforeTurn?.()
   await beginTurn(() => saturate(searches, fewClients, leadInMs))
   few.push(await rateOf(seconds, searches, fewClients))
   all.push(await rateOf(seconds, searches, clients))
@@ -187,13 +190,13 @@ function bounded(effort: number): number {
   return Math.min(Math.max(topK, effort), effortMax)
 }
 
-function medianRate(rates: readonly Rate[]): Rate {
-  const of = (figure: keyof Rate) => median(rates.map((rate) => rate[figure]))
+function averageRate(rates: readonly Rate[], average = median): Rate {
+  const of = (figure: keyof Rate) => average(rates.map((rate) => rate[figure]))
   return {perSecond: of('perSecond'), cpuMs: of('cpuMs'), loadMs: of('loadMs')}
 }
 
 function higher(one: readonly Rate[], other: readonly Rate[]): readonly Rate[] {
-  return medianRate(other).perSecond > medianRate(one).perSecond ? other : one
+  return averageRate(other).perSecond > averageRate(one).perSecond ? other : one
 }
 
 async function rateOf(seconds: () => Promise<number>, searches: Searches, atOnce: number): Promise<Rate> {

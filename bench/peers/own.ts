@@ -10,23 +10,37 @@ import type {Peer} from './peer.js'
 import {vearch} from './vearch.js'
 
 /** All roles in one process, as `node start all` starts them. */
-export async function together(name: string, program: string, partitions = 1): Promise<Peer> {
+export async function together(name: string, program: string, partitions = 1): Promise<Peer & {readonly pid: number}> {
   const directory = await mkdtemp(join(tmpdir(), 'bench-peers-'))
   const cluster = await WholeCluster.start({directory, program})
   const stop = async () => {
     await cluster.process.end('SIGKILL')
     await rm(directory, {recursive: true, force: true, maxRetries: 5})
   }
-  return vearch(cluster.url, {name, partitions, stop})
+  return {...(await vearch(cluster.url, {name, partitions, stop})), pid: Number(cluster.process.pid)}
 }
 
-/** As `together`, on the first core alone. */
+/** As `together`, on one core. It moves to the next for each turn, because the cores of a virtual machine differ in speed. */
 export async function onOneCore(name: string, program: string): Promise<Peer> {
+  const cores = allowedCores()
   // A child inherits the cores of the thread that starts it.
-  const taskset = (...words: string[]) => String(execFileSync('taskset', ['-cp', ...words, String(process.pid)]))
-  const cores = taskset().trim().split(' ').at(-1) ?? ''
-  taskset(/^\d+/.exec(cores)?.[0] ?? '0')
-  return together(name, program).finally(() => taskset(cores))
+  taskset(String(cores[0]), process.pid)
+  const peer = await together(name, program).finally(() => taskset(cores.join(), process.pid))
+  let turns = 0
+  return {...peer, beforeTurn: () => taskset('--all-tasks', String(cores[turns++ % cores.length]), peer.pid)}
+}
+
+function taskset(...words: (string | number)[]): string {
+  return String(execFileSync('taskset', ['--cpu-list', '--pid', ...words.map(String)]))
+}
+
+/** The list has the form `0,2-5`. */
+function allowedCores(): number[] {
+  const list = taskset(process.pid).trim().split(' ').at(-1) ?? ''
+  return list.split(',').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number)
+    return Array.from({length: last - first + 1}, (_, at) => first + at)
+  })
 }
 
 /** A process for each role, and a partition server for each replica. */

@@ -30,6 +30,8 @@ export interface Peer {
   index(documents: number): Promise<void>
   /** Called before searches of another effort. */
   useEffort?(effort: number): Promise<void>
+  /** Called before each measured turn. */
+  beforeTurn?(): void
   /** The ids of the `topK` documents with the largest inner product. */
   search(search: Search): Prepared<readonly number[]>
   /** Deletes the collection. */
