@@ -1,12 +1,15 @@
 /** Starts that must be refused. Each has its own message and exit code, and does not change the data. */
-import {cp, mkdir, readFile, rm, writeFile} from 'node:fs/promises'
+import {existsSync} from 'node:fs'
+import {mkdir, readFile, rm, writeFile} from 'node:fs/promises'
 import {createServer, type Server} from 'node:net'
-import {basename, dirname, join} from 'node:path'
+import {dirname, join} from 'node:path'
 import {afterAll, beforeAll, describe, expect, it} from 'vitest'
 import {exitCode} from '../../src/errors/codes.js'
 import {NodeProcess, TestCluster} from '../harness/cluster.js'
+import {copyAtRest} from '../harness/copy-at-rest.js'
 import {freePorts} from '../harness/etcd.js'
 import {hasEtcd} from '../harness/has-etcd.js'
+import {until} from '../harness/until.js'
 import {listing} from './listing.js'
 
 const psPorts = ['rpc_port', 'raft_heartbeat_port', 'raft_replicate_port'] as const
@@ -113,8 +116,7 @@ describe('a start is refused', () => {
   it('with a node id that is in use at another port', async () => {
     const home = await configure('copy')
     // Copies everything except the lock file of the running process, like a copy on another machine.
-    const filter = (path: string) => !basename(path).startsWith('LOCK')
-    await cp(cluster.servers[0]?.data ?? '', home.data, {recursive: true, filter})
+    copyAtRest(cluster.servers[0]?.data ?? '', home.data)
     const refusal = await start('ps', home)
     expect(refusal.code, refusal.output).toBe(exitCode.nodeIdLive)
     expect(refusal.output).toMatch(/another server is already registered as node 1/)
@@ -172,6 +174,9 @@ describe('a start is refused', () => {
 
   it('with the data directory of a running partition server', async () => {
     const data = cluster.servers[0]?.data ?? ''
+    // The running server itself writes these a minute after its start, and then nothing while it is idle.
+    const hasSettings = (partition: string) => existsSync(join(data, 'meta', partition, 'settings.json'))
+    await until('the server has stored the settings of its partitions', () => ['1', '2'].every(hasSettings), 70_000)
     const home = await configure('locked', {data: `["${data}"]`})
     const refusal = await start('ps', {...home, data})
     expect(refusal.code, refusal.output).toBe(exitCode.dataLocked)
