@@ -114,8 +114,13 @@ describe('a repair fixes', () => {
       'VC104',
       'a partition record with a missing replica',
       async () => {
-        const {replicas = [], ...record} = (await recordAt('partition/1')) ?? {}
-        await put('partition/1', {...record, replicas: (replicas as number[]).slice(0, 2)})
+        const replicas = async () => (await recordAt('partition/1'))?.replicas as number[]
+        const dropOne = async () =>
+          put('partition/1', {...(await recordAt('partition/1')), replicas: (await replicas()).slice(0, 2)})
+        // The leader corrects its record every 30 s. The repair has that long if it begins right after a correction.
+        await dropOne()
+        await until('the leader has corrected its record', async () => (await replicas()).length === 3, settledMs)
+        await dropOne()
       },
     ],
   ])('%s: %s', async (code, _, damage) => {
