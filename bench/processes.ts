@@ -2,14 +2,13 @@
  * Searches per second of a node with one process, and with two, each on a core of its own. There are two spaces, one on
  * each partition server, and each process serves half of the connections, whatever space they ask for.
  */
-import {execFile} from 'node:child_process'
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {promisify} from 'node:util'
 import {holderOf} from '../src/env/process/directory-lock.js'
 import {basic} from '../test/harness/cluster.js'
 import {WholeCluster} from '../test/harness/whole-cluster.js'
+import {pinProcess} from './cores.js'
 import {Client, throughput} from './http.js'
 import {processorTime} from './process-figures.js'
 import {indexAll} from './space.js'
@@ -86,7 +85,7 @@ async function start(count: number): Promise<Running> {
   const data = join(directory, 'data')
   const holders = [await holderOf(data), ...(count > 1 ? [await holderOf(join(data, 'ps2'))] : [])]
   const pids = holders.map((pid) => pid ?? 0)
-  for (const [core, pid] of pids.entries()) await promisify(execFile)('taskset', ['-acp', String(core), String(pid)])
+  for (const [core, pid] of pids.entries()) pinProcess(pid, core)
   return {
     ...{client, pids, rates: [], threads: []},
     stop: async () => {

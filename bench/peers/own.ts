@@ -1,11 +1,12 @@
 /** The servers that the benchmark starts itself. All of them check passwords. */
-import {execFileSync, fork} from 'node:child_process'
+import {fork} from 'node:child_process'
 import {once} from 'node:events'
 import {mkdtemp, readFile, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
 import {TestCluster} from '../../test/harness/cluster.js'
 import {WholeCluster} from '../../test/harness/whole-cluster.js'
+import {allowedCores, pinMainThread, pinProcess} from '../cores.js'
 import type {Peer} from './peer.js'
 import {vearch} from './vearch.js'
 
@@ -23,24 +24,10 @@ export async function together(name: string, program: string, partitions = 1): P
 /** As `together`, on one core. It moves to the next for each turn, because the cores of a virtual machine differ in speed. */
 export async function onOneCore(name: string, program: string): Promise<Peer> {
   const cores = allowedCores()
-  // A child inherits the cores of the thread that starts it.
-  taskset(String(cores[0]), process.pid)
-  const peer = await together(name, program).finally(() => taskset(cores.join(), process.pid))
+  pinMainThread(cores.slice(0, 1))
+  const peer = await together(name, program).finally(() => pinMainThread(cores))
   let turns = 0
-  return {...peer, beforeTurn: () => taskset('--all-tasks', String(cores[turns++ % cores.length]), peer.pid)}
-}
-
-function taskset(...words: (string | number)[]): string {
-  return String(execFileSync('taskset', ['--cpu-list', '--pid', ...words.map(String)]))
-}
-
-/** The list has the form `0,2-5`. */
-function allowedCores(): number[] {
-  const list = taskset(process.pid).trim().split(' ').at(-1) ?? ''
-  return list.split(',').flatMap((range) => {
-    const [first = 0, last = first] = range.split('-').map(Number)
-    return Array.from({length: last - first + 1}, (_, at) => first + at)
-  })
+  return {...peer, beforeTurn: () => pinProcess(peer.pid, cores[turns++ % cores.length] ?? 0)}
 }
 
 /** A process for each role, and a partition server for each replica. */
