@@ -114,12 +114,14 @@ describe('a repair fixes', () => {
       'VC104',
       'a partition record with a missing replica',
       async () => {
-        const replicas = async () => (await recordAt('partition/1'))?.replicas as number[]
-        const dropOne = async () =>
-          put('partition/1', {...(await recordAt('partition/1')), replicas: (await replicas()).slice(0, 2)})
+        const read = async () => (await recordAt('partition/1')) as {replicas: number[]}
+        const dropOne = async () => {
+          const record = await read()
+          await put('partition/1', {...record, replicas: record.replicas.slice(0, 2)})
+        }
         // The leader corrects its record every 30 s. The repair has that long if it begins right after a correction.
         await dropOne()
-        await until('the leader has corrected its record', async () => (await replicas()).length === 3, settledMs)
+        await until('the leader has corrected its record', async () => (await read()).replicas.length === 3, settledMs)
         await dropOne()
       },
     ],
