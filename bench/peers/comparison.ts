@@ -18,7 +18,7 @@ const batch = 100
 const [recallSearches, recallMsMax] = [500, 8_000]
 /** pgvector takes no larger one. */
 const effortMax = 1_000
-/** Figures are averages of many short rounds, because the speed of a virtual machine changes within seconds. */
+/** Figures are taken from many short rounds, because the speed of a virtual machine changes within seconds. */
 const [rounds, rateMs, pacedMs] = [15, 250, 600]
 /**
  * The median p99 of so few rounds differs by a fifth between runs, which cannot rank two servers that are close. So `own` and the
@@ -125,7 +125,7 @@ export async function compare(
   for (let round = 0; round < closeRounds && close.length > 1; round++) {
     for (const run of close) await turn(run, true)
   }
-  // A core has a fast and a slow state, and a median is one of the two: that of one core cannot be compared with that of several.
+  // Each core switches between two speeds. The median rate on one core would reflect only one of them, and that on all cores a mix.
   const average = twin === undefined ? median : mean
   return new Map(
     runs.map(({peer, effort, recall, few, all, tails, tailsAtRivals}) => [

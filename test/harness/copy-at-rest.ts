@@ -4,8 +4,8 @@ import {basename, join} from 'node:path'
 const attemptsMax = 50
 
 /**
- * Copies the data directory of a server that runs in this process, as a kill would leave it. The copy is synchronous, so the server
- * begins nothing meanwhile. What it has handed to other threads goes on, so the copy is repeated until nothing changed during it.
+ * Copies the data directory of a running server, as a kill would leave it. The copy is synchronous, so a server in this process begins
+ * nothing meanwhile. Other threads and processes go on, so the copy is repeated until nothing changed during it.
  */
 export function copyAtRest(from: string, to: string): void {
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
