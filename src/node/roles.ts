@@ -154,7 +154,7 @@ export async function startPartitionServer(
   await stack.begin(role, 'ready', {
     start: async () => {
       await server.start()
-      if (server.calls !== null) direct.add(server.calls)
+      if (server.calls !== null) direct.servers.push(server.calls)
       return `node ${server.nodeId}`
     },
     stop: () => server.stop(),
@@ -173,7 +173,7 @@ export async function startRouter(parts: NodeParts, console: Console | null, sha
   const hostZone = environment.VEARCH_HOST_ZONE ?? ''
   const send = httpSend(request)
   const router = new Router({
-    ...{config, env, store, keys, rpc: direct, send, version, hostZone},
+    ...{config, env, store, keys, rpc: direct, send, version, hostZone, ownServers: direct.servers},
     startedWith: parts.process?.startedWith ?? null,
     tracing: tracing?.router,
     certificate: certificateToReport(parts, false),

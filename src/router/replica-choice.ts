@@ -8,6 +8,7 @@ import type {NodeId} from '../entity/ids.js'
 import {type Partition, ReplicaState} from '../entity/partition.js'
 import type {Server} from '../entity/server.js'
 import type {Clock} from '../env/clock.js'
+import type {NodePlace} from '../env/net/introduction.js'
 import type {LiveView} from '../meta/live-view.js'
 
 export const loadBalances = ['leader', 'not_leader', 'random', 'least_connection', 'nearest_connection'] as const
@@ -16,8 +17,10 @@ export type LoadBalance = (typeof loadBalances)[number]
 export interface ReplicaChoiceOptions {
   /** `global.raft_consistent`: replicas that are behind do not serve reads. */
   readonly raftConsistent: boolean
-  /** This host's zone, for `nearest_connection`. */
+  /** This host's zone (`VEARCH_HOST_ZONE`), for `nearest_connection`. */
   readonly hostZone: string
+  /** The partition servers in the router's process. */
+  readonly ownServers?: readonly NodePlace[]
 }
 
 const faultyMs = 30_000
@@ -43,11 +46,7 @@ export class ReplicaChoice {
 
   /** The live servers that hold the partition, in the order in which to ask them. */
   forRead(partition: Partition, loadBalance: Exclude<LoadBalance, 'leader'>): readonly Server[] {
-    const servers: Server[] = []
-    for (const node of partition.replicas ?? []) {
-      const server = this.view.servers.get(node)
-      if (server !== undefined && this.#mayRead(partition, node, loadBalance)) servers.push(server)
-    }
+    const servers = this.#live(partition).filter(({name}) => this.#mayRead(partition, name, loadBalance))
     return servers.length < 2 ? servers : this.#faultyLast(this.#ordered(partition, servers, loadBalance))
   }
 
@@ -82,10 +81,20 @@ export class ReplicaChoice {
     const inTurn = [...servers.slice(turn), ...servers.slice(0, turn)]
     if (loadBalance === 'nearest_connection') {
       const distance = ({host_zone}: Server) => (host_zone === this.options.hostZone ? 0 : 1)
-      return inTurn.sort((a, b) => distance(a) - distance(b))
+      inTurn.sort((a, b) => distance(a) - distance(b))
     }
-    if (loadBalance !== 'least_connection' || inTurn.every(({name}) => this.#calls(name) <= busyFrom)) return inTurn
-    return inTurn.sort((a, b) => this.#calls(a.name) - this.#calls(b.name))
+    const isBusy = loadBalance === 'least_connection' && inTurn.some(({name}) => this.#calls(name) > busyFrom)
+    return isBusy ? inTurn.sort((a, b) => this.#calls(a.name) - this.#calls(b.name)) : this.#ownFirst(inTurn)
+  }
+
+  /**
+   * A replica in this process takes the turns of the others on its machine. They would search on the same cores, and a call
+   * to them costs more. Other machines keep their share.
+   */
+  #ownFirst(servers: readonly Server[]): readonly Server[] {
+    const isOwn = (name: NodeId) => this.options.ownServers?.some(({node}) => node === name)
+    const own = servers.find(({name, ip}) => ip === servers[0]?.ip && isOwn(name))
+    return own === undefined ? servers : [own, ...servers.filter((server) => server !== own)]
   }
 
   #live({replicas = []}: Partition): Server[] {

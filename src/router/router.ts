@@ -40,7 +40,7 @@ import {type HttpSend, MasterProxy} from './master-proxy.js'
 import {MemoryGuard} from './memory-guard.js'
 import {QueryService} from './query-service.js'
 import {ReadWatermark} from './read-watermark.js'
-import {ReplicaChoice} from './replica-choice.js'
+import {ReplicaChoice, type ReplicaChoiceOptions} from './replica-choice.js'
 import {RequestLimiter} from './request-limit.js'
 import {Scatter} from './scatter.js'
 import {ScrollService} from './scroll-service.js'
@@ -51,15 +51,13 @@ import {UpdateService} from './update-service.js'
 import {UpsertService} from './upsert-service.js'
 import {ViewAccounts} from './view-accounts.js'
 
-export interface RouterOptions extends SelfReport {
+export interface RouterOptions extends SelfReport, Omit<ReplicaChoiceOptions, 'raftConsistent'> {
   readonly config: Pick<Config, 'global' | 'masters' | 'router'>
   readonly env: Env
   readonly store: MetaStore
   readonly keys: Keys
   readonly rpc: PsCaller
   readonly send: HttpSend
-  /** This host's zone (`VEARCH_HOST_ZONE`), for `nearest_connection`. */
-  readonly hostZone: string
   /** Null if unknown. */
   readonly startedWith?: StartedWith | null
   /** Absent if no request is traced. */
@@ -96,10 +94,10 @@ export class Router {
   #startKey: string | null = null
 
   constructor(readonly options: RouterOptions) {
-    const {config, env, store, keys, rpc, send, hostZone} = options
+    const {config, env, store, keys, rpc, send} = options
     const {clock} = env
     const view = new LiveView(store, keys, env.log)
-    const replicas = new ReplicaChoice(view, clock, {raftConsistent: config.global.raft_consistent, hostZone})
+    const replicas = new ReplicaChoice(view, clock, {...options, raftConsistent: config.global.raft_consistent})
     const watermark = config.global.raft_consistent ? new ReadWatermark(view) : null
     const scatter = new Scatter({view, rpc, env, replicas, watermark})
     const spaces = new SpaceLookup(view, clock)

@@ -15,17 +15,13 @@ export interface OwnServer extends NodePlace {
 }
 
 export class DirectCalls implements PsCaller {
-  readonly #servers = new Map<number, OwnServer>()
+  /** Their `host` is the address under which the metadata has them. */
+  readonly servers: OwnServer[] = []
 
   constructor(
     private readonly env: Pick<Env, 'clock' | 'log'>,
     private readonly network: PsCaller,
   ) {}
-
-  /** `host` is the address under which the metadata has the server. */
-  add(server: OwnServer): void {
-    this.#servers.set(server.port, server)
-  }
 
   call<M extends PsMethod>(
     address: NodePlace,
@@ -33,7 +29,7 @@ export class DirectCalls implements PsCaller {
     request: PsRequest<M>,
     options: PsCallOptions,
   ): Promise<PsResponse<M>> {
-    const server = this.#servers.get(address.port)
+    const server = this.servers.find(({port}) => port === address.port)
     const isMeant = server?.host === address.host && (address.node ?? server.node) === server.node
     if (!isMeant) return this.network.call(address, method, request, options)
     return this.#ask(server, method, request, options)

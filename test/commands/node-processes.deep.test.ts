@@ -2,7 +2,7 @@
 import {mkdtemp, rm} from 'node:fs/promises'
 import {tmpdir} from 'node:os'
 import {join} from 'node:path'
-import {afterAll, beforeAll, expect, test} from 'vitest'
+import {afterAll, beforeAll, expect, onTestFinished, test} from 'vitest'
 import {holderOf} from '../../src/env/process/directory-lock.js'
 import {basic} from '../harness/cluster.js'
 import {runCli, runJson} from '../harness/run-cli.js'
@@ -10,7 +10,6 @@ import {until} from '../harness/until.js'
 import {WholeCluster} from '../harness/whole-cluster.js'
 
 const count = 60
-const at = {db_name: 'db', space_name: 'items'}
 
 let directory: string
 let cluster: WholeCluster
@@ -18,10 +17,8 @@ beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'processes-test-'))
   cluster = await WholeCluster.start({directory, servers: 2, isApart: true})
   await cluster.ask('POST', '/dbs/db')
-  const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
-  await cluster.ask('POST', '/dbs/db/spaces', {name: 'items', partition_num: 2, replica_num: 1, fields})
-  const documents = Array.from({length: count}, (_, id) => ({_id: `d${id}`, v: [id, 1]}))
-  await cluster.ask('POST', '/document/upsert', {...at, documents})
+  await fill('items', 1)
+  await fill('copies', 2)
 })
 afterAll(async () => {
   await cluster?.process.end('SIGKILL')
@@ -32,11 +29,18 @@ const processOf = (server: 1 | 2) => holderOf(join(directory, 'data', ...(server
 /** The URL at which only the router of this process answers. */
 const routerOf = (server: 1 | 2) => cluster.url.replace(/\d+$/, (port) => String(Number(port) + 10 * server))
 
-/** Each request has a connection of its own, so the processes take turns. */
-async function findAll(): Promise<number> {
-  const body = JSON.stringify({...at, limit: count, vectors: [{field: 'v', feature: [0, 1]}]})
+async function fill(name: string, replicas: number): Promise<void> {
+  const fields = [{name: 'v', type: 'vector', dimension: 2, index: {name: 'v', type: 'FLAT'}}]
+  await cluster.ask('POST', '/dbs/db/spaces', {name, partition_num: 2, replica_num: replicas, fields})
+  const documents = Array.from({length: count}, (_, id) => ({_id: `d${id}`, v: [id, 1]}))
+  await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: name, documents})
+}
+
+/** Each request has a connection of its own, so at the shared port the processes take turns. */
+async function findAll(space_name = 'items', url = `${cluster.url}/document/search`): Promise<number> {
+  const body = JSON.stringify({db_name: 'db', space_name, limit: count, vectors: [{field: 'v', feature: [0, 1]}]})
   const headers = {authorization: basic('root', 'secret'), connection: 'close'}
-  const response = await fetch(`${cluster.url}/document/search`, {method: 'POST', headers, body})
+  const response = await fetch(url, {method: 'POST', headers, body})
   const {data} = (await response.json()) as {data?: {documents?: unknown[][]}}
   return data?.documents?.[0]?.length ?? 0
 }
@@ -59,6 +63,16 @@ test('every process answers at the shared port, with the documents of all', asyn
     const {data} = (await response.json()) as {data: {requests: number}}
     expect(data.requests).toBeGreaterThanOrEqual(5)
   }
+})
+
+test('a process that has a replica searches it, so it does not wait for one that hangs', async () => {
+  // The timeout is shorter than a lease, at whose end a router would give up on the other process.
+  const find = () => findAll('copies', `${routerOf(1)}/document/search?timeout=3000`)
+  await until('the replicas have every document', async () => (await find()) === count)
+  const other = (await processOf(2)) ?? Number.NaN
+  process.kill(other, 'SIGSTOP')
+  onTestFinished(() => void process.kill(other, 'SIGCONT'))
+  for (let search = 0; search < 4; search++) expect(await find()).toBe(count)
 })
 
 test('starts a process that crashed again, while the others continue', async () => {

@@ -3,7 +3,7 @@ import {setMaxListeners} from 'node:events'
 import {afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished} from 'vitest'
 import {notBuiltYet} from '../../src/engine/segments/view-filter.js'
 import {type NodeId, nodeId} from '../../src/entity/ids.js'
-import {ReplicaState} from '../../src/entity/partition.js'
+import {type Partition, ReplicaState} from '../../src/entity/partition.js'
 import type {RequestContext} from '../../src/entity/request.js'
 import type {Server} from '../../src/entity/server.js'
 import type {Space} from '../../src/entity/space.js'
@@ -356,6 +356,47 @@ describe('a read', () => {
     const choice = new ReplicaChoice(bench.view, testEnv.clock, {raftConsistent: false, hostZone: ''})
     const search = () => placed.map((partition) => choice.forRead(partition, 'random')[0]?.name)
     expect([...search(), ...search()]).toEqual([1, 2, 2, 1])
+  })
+
+  describe('at a router that has a replica in its process', () => {
+    /** Nodes 1 and 2 share a machine, and 3 and 4 another. Node 1 leads. */
+    async function firstAsked(own: readonly NodeId[], loadBalance: Exclude<LoadBalance, 'leader'>) {
+      for (const id of [one, two]) await bench.node(id, {ip: '10.0.0.1', host_zone: 'near'})
+      for (const id of [three, four]) await bench.node(id, {ip: '10.0.0.2', host_zone: 'far'})
+      await bench.partition([one, two, three, four], one)
+      const ownServers = own.map((node) => ({node, host: '10.0.0.1', port: 0}))
+      const choice = new ReplicaChoice(bench.view, testEnv.clock, {raftConsistent: false, hostZone: 'near', ownServers})
+      const partition = bench.view.partitions.get(pid(1)) as Partition
+      return {choice, round: () => Array.from({length: 4}, () => choice.forRead(partition, loadBalance)[0]?.name)}
+    }
+
+    test.each([
+      [[two], 'random', [2, 2, 3, 4]],
+      [[two], 'least_connection', [2, 2, 3, 4]],
+      [[two], 'nearest_connection', [2, 2, 2, 2]],
+      [[one], 'not_leader', [2, 3, 4, 2]],
+      [[one, two], 'random', [1, 2, 3, 4]],
+    ] as const)('gives %j the turns of its machine, with %s', async (own, loadBalance, expected) => {
+      expect((await firstAsked(own, loadBalance)).round()).toEqual(expected)
+    })
+
+    test('passes over that replica while it is busy, with least_connection', async () => {
+      const {choice, round} = await firstAsked([two], 'least_connection')
+      for (let calls = 0; calls < 11; calls++) choice.count(two, 1)
+      expect(round()).toEqual([1, 3, 3, 4])
+    })
+
+    test('asks another process of the machine if that replica refuses', async () => {
+      await bench.node(one)
+      const own = await bench.node(two)
+      await bench.partition([one, two], one)
+      const scatter = bench.scatter({ownServers: [{node: two, host: '127.0.0.1', port: own.port}]})
+      expect(await read(scatter, 'random')).toBe(2)
+      own.answer = async () => {
+        throw new CodedError('PARTITION_IS_CLOSED')
+      }
+      expect([await read(scatter, 'random'), await read(scatter, 'random')]).toEqual([1, 1])
+    })
   })
 
   test('is sent to the leader, or never to it, as load_balance says', async () => {

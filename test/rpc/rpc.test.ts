@@ -427,7 +427,7 @@ describe.each([
     const three = await serveAs('shop', 3)
     const client = clientOf({cluster: 'shop'})
     const direct = new DirectCalls(env, client)
-    direct.add({...placeOf(three, 3), handlers: three.handlers as unknown as PsHandlers})
+    direct.servers.push({...placeOf(three, 3), handlers: three.handlers as unknown as PsHandlers})
     for (const caller of [client, direct]) {
       await caller.call(placeOf(three, 3), 'flush', flush, options)
       await expect(caller.call(placeOf(three, 2), 'flush', flush, options)).rejects.toThrow('node 3 of cluster shop')
