@@ -18,7 +18,6 @@ import {groupCommit} from './group-commit.js'
 import {librariesBench} from './libraries.js'
 import {metadataBench} from './metadata.js'
 import {peerFlags, peersBench} from './peers.js'
-import {processesBench} from './processes.js'
 import {replicationBench} from './replication.js'
 import {searchCostBench} from './search-cost.js'
 import {startBench} from './start.js'
@@ -48,7 +47,6 @@ const parts: typeof benches = {
   'cold-start': coldStart,
   libraries: librariesBench,
   tracing: tracingBench,
-  processes: processesBench,
   text: () => textBench(settingsOf(flags)),
   peers: () => peersBench(settingsOf(flags), flags),
 }

@@ -34,11 +34,16 @@ type Starts = Readonly<Record<string, (() => Promise<Peer>) | null>>
 /** Idle servers take processor time too, so each comparison has only `own` and the servers that it needs. */
 const comparisons: Readonly<Record<string, Starts>> = {
   cores: {'one-core': () => onOneCore('one core', binary)},
+  processes: {
+    processes: () => together('2 processes', binary, {processes: 2}),
+    'baseline-processes':
+      baseline === undefined ? null : () => together('baseline, 2 processes', baseline, {processes: 2}),
+  },
   costs: {
     baseline: baseline === undefined ? null : () => together('baseline', baseline),
     least: () => least('least server'),
     apart: () => apart('router apart', binary),
-    partitions: () => together('8 partitions', binary, 8),
+    partitions: () => together('8 partitions', binary, {partitions: 8}),
     'least-partitions': () => least('least server, 8 partitions', 8),
   },
 }

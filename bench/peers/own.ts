@@ -10,15 +10,22 @@ import {allowedCores, pinMainThread, pinProcess} from '../cores.js'
 import type {Peer} from './peer.js'
 import {vearch} from './vearch.js'
 
-/** All roles in one process, as `node start all` starts them. */
-export async function together(name: string, program: string, partitions = 1): Promise<Peer & {readonly pid: number}> {
+/** All roles in one process, as `node start all` starts them. With several processes, each has a replica. */
+export async function together(
+  name: string,
+  program: string,
+  {partitions = 1, processes = 1} = {},
+): Promise<Peer & {readonly pid: number}> {
   const directory = await mkdtemp(join(tmpdir(), 'bench-peers-'))
-  const cluster = await WholeCluster.start({directory, program})
+  const cluster = await WholeCluster.start({directory, program, servers: processes, isApart: processes > 1})
   const stop = async () => {
     await cluster.process.end('SIGKILL')
     await rm(directory, {recursive: true, force: true, maxRetries: 5})
   }
-  return {...(await vearch(cluster.url, {name, partitions, stop})), pid: Number(cluster.process.pid)}
+  return {
+    ...(await vearch(cluster.url, {name, partitions, replicas: processes, stop})),
+    pid: Number(cluster.process.pid),
+  }
 }
 
 /** As `together`, on one core. It moves to the next for each turn, because the cores of a virtual machine differ in speed. */
