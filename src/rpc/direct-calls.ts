@@ -15,7 +15,7 @@ export interface OwnServer extends NodePlace {
 }
 
 export class DirectCalls implements PsCaller {
-  /** Their `host` is the address under which the metadata has them. */
+  /** The servers of this process. `host` is the address under which the metadata has each. */
   readonly servers: OwnServer[] = []
 
   constructor(

@@ -361,10 +361,10 @@ describe('a read', () => {
   describe('at a router that has a replica in its process', () => {
     /** Nodes 1 and 2 share a machine, and 3 and 4 another. Node 1 leads. */
     async function firstAsked(own: readonly NodeId[], loadBalance: Exclude<LoadBalance, 'leader'>) {
-      for (const id of [one, two]) await bench.node(id, {ip: '10.0.0.1', host_zone: 'near'})
-      for (const id of [three, four]) await bench.node(id, {ip: '10.0.0.2', host_zone: 'far'})
+      for (const id of [one, two]) await bench.node(id, {ip: '192.0.2.1', host_zone: 'near'})
+      for (const id of [three, four]) await bench.node(id, {ip: '192.0.2.2', host_zone: 'far'})
       await bench.partition([one, two, three, four], one)
-      const ownServers = own.map((node) => ({node, host: '10.0.0.1', port: 0}))
+      const ownServers = own.map((node) => ({node, host: '192.0.2.1', port: 0}))
       const choice = new ReplicaChoice(bench.view, testEnv.clock, {raftConsistent: false, hostZone: 'near', ownServers})
       const partition = bench.view.partitions.get(pid(1)) as Partition
       return {choice, round: () => Array.from({length: 4}, () => choice.forRead(partition, loadBalance)[0]?.name)}
