@@ -88,8 +88,8 @@ export class ReplicaChoice {
   }
 
   /**
-   * A replica in this process takes the turns of the others on its machine. They would search on the same cores, and a call
-   * to them costs more. Other machines keep their share.
+   * If the first server is on this machine, a replica in this process goes before it: both search on the same cores, and a
+   * direct call costs less than an rpc. The share of reads that each machine gets stays the same.
    */
   #ownFirst(servers: readonly Server[]): readonly Server[] {
     const isOwn = (name: NodeId) => this.options.ownServers?.some(({node}) => node === name)

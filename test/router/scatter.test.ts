@@ -376,7 +376,7 @@ describe('a read', () => {
       [[two], 'nearest_connection', [2, 2, 2, 2]],
       [[one], 'not_leader', [2, 3, 4, 2]],
       [[one, two], 'random', [1, 2, 3, 4]],
-    ] as const)('gives %j the turns of its machine, with %s', async (own, loadBalance, expected) => {
+    ] as const)('prefers %j to others on their machine, with %s', async (own, loadBalance, expected) => {
       expect((await firstAsked(own, loadBalance)).round()).toEqual(expected)
     })
 
