@@ -27,11 +27,7 @@ export async function xlsxRows(
   {path, bytes}: Pick<RowSource, 'bytes'> & {readonly path: string},
   {names, sheet: wanted}: ReadingOptions,
 ): Promise<Pick<RowSource, 'columns' | 'hasTitle' | 'pieces'>> {
-  const all = async (name: string, tag: string) => {
-    const found: WorkbookElement[] = []
-    for await (const some of xmlElementsOf(entries.get(name), tag)) for (const one of some) found.push(one)
-    return found
-  }
+  const all = async (name: string, tag: string) => (await Array.fromAsync(xmlElementsOf(entries.get(name), tag))).flat()
   const relations = await all('xl/_rels/workbook.xml.rels', 'Relationship')
   const target = (isWanted: (relation: WorkbookElement) => boolean | undefined) =>
     posix.resolve('/xl', attribute(relations.find(isWanted), 'Target') ?? '').slice(1)

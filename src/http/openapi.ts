@@ -85,8 +85,7 @@ function readRequest(spec: RouteSpec): ReadRequest {
       if (body.struct !== '') root = body.struct
     }
     for (const {of, key, type, isNested, isLeaf, child} of asked) {
-      const keys = structs.get(of.struct) ?? new Map<string, ReadKey>()
-      structs.set(of.struct, keys)
+      const keys = structs.getOrInsertComputed(of.struct, () => new Map<string, ReadKey>())
       keys.set(key, {type, struct: child?.struct || keys.get(key)?.struct || null})
       const place = `${of.struct}.${key}`
       if (!isLeaf || !isNested || seen.has(place)) continue

@@ -59,8 +59,7 @@ export async function searchGroups(
     for (const hit of hits) {
       const [value] = scalarsOf(hit.document.fields[place.field] ?? null, place.path)
       if (value === undefined || (!groups.has(value) && groups.size === limit)) continue
-      const group = groups.get(value) ?? []
-      groups.set(value, group)
+      const group = groups.getOrInsert(value, [])
       if (group.length < size && !group.some(({document}) => document.id === hit.document.id)) taken += group.push(hit)
     }
     isWorthMore = hits.length === depth && (taken > 0 || (!needsScalar && place.path !== undefined))

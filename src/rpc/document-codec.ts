@@ -177,10 +177,7 @@ class BatchWriter {
   }
 
   #name(name: string): number {
-    const known = this.#names.get(name)
-    if (known !== undefined) return known
-    this.#names.set(name, this.#names.size)
-    return this.#names.size - 1
+    return this.#names.getOrInsert(name, this.#names.size)
   }
 }
 

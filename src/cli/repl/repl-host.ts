@@ -78,8 +78,7 @@ export class KeptConnections {
 
   to(target: Target, env: ConnectionsEnv): Connections {
     const key = JSON.stringify(target)
-    const kept = this.#kept.get(key) ?? new Connections(target, env)
-    this.#kept.set(key, kept)
+    const kept = this.#kept.getOrInsertComputed(key, () => new Connections(target, env))
     const [oldest = kept] = this.#kept.values()
     if (this.#kept.size > connectionsMax) void this.drop(oldest)
     return kept

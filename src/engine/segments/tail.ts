@@ -131,8 +131,7 @@ export class Tail extends Part {
     const readerOf = ({field, type}: ColumnSpec) => {
       const stored = values.get(field) ?? []
       if (type !== FieldType.json) return (row: number) => stored[row] ?? null
-      const terms = this.#terms.get(stored) ?? []
-      this.#terms.set(stored, terms)
+      const terms = this.#terms.getOrInsert(stored, [])
       return (row: number) => (terms[row] ??= filteredValue(stored[row] ?? null, type))
     }
     return matchingTailRows(filter, {columns, readerOf, count}, pause)
