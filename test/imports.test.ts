@@ -59,6 +59,7 @@ const owners: Readonly<Record<string, RegExp>> = {
   etcd3: /^src\/meta\/etcd-store[^/]*\.ts$/,
   aws4fetch: /^src\/backup\/s3-store\.ts$/,
   '@zvec/zvec': /^src\/conversion\/zvec-reader-main\.ts$/,
+  '@node-rs/crc32': /^src\/env\/files\/crc32\.ts$/,
   'prom-client': /^src\/metrics\//,
   lmdb: /^src\/meta\/embedded\//,
   'find-my-way': /^src\/http\//,

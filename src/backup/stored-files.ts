@@ -1,8 +1,8 @@
 /** Stores the files of a directory as blocks, and writes them back. Neither holds more than a few blocks in memory. */
 import {dirname, join} from 'node:path'
-import {crc32} from 'node:zlib'
 import type {StoredFile} from '../entity/backup.js'
 import {type Disk, readBytesAt, withFile} from '../env/disk.js'
+import {crc32} from '../env/files/crc32.js'
 import {inside} from '../env/files/inside.js'
 import {RunningTasks} from '../env/tasks/running-tasks.js'
 import {dataCorrupt} from '../errors/coded-error.js'

@@ -1,7 +1,7 @@
 /** Writes a file in the format of `block-format.ts`, one section after the other. It does not fsync: a checkpoint does. */
 import {basename} from 'node:path'
-import {crc32} from 'node:zlib'
 import type {Disk, DiskFile} from '../../env/disk.js'
+import {crc32} from '../../env/files/crc32.js'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import {assert} from '../../errors/assert.js'
 import {

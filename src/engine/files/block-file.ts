@@ -1,7 +1,7 @@
 /** Reads a file in the format of `block-format.ts`. Every function throws DATA_CORRUPT instead of returning a damaged byte. */
 import {join} from 'node:path'
-import {crc32} from 'node:zlib'
 import type {Disk, DiskFile} from '../../env/disk.js'
+import {crc32} from '../../env/files/crc32.js'
 import type {FileSummary} from '../../env/files/file-summary.js'
 import {tooNew} from '../../errors/too-new.js'
 import {

@@ -8,7 +8,7 @@
  * Numbers are little-endian. A reader verifies each block before it uses a byte of it, so a section's blocks are as
  * large as its usual read: one vector, or a few KiB of a column.
  */
-import {crc32} from 'node:zlib'
+import {crc32} from '../../env/files/crc32.js'
 import {type CodedError, dataCorrupt} from '../../errors/coded-error.js'
 
 export const blockFileFormat = 1

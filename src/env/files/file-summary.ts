@@ -1,8 +1,8 @@
 /** Sizes and checksums of files, used to compare their content. */
 import {join} from 'node:path'
-import {crc32} from 'node:zlib'
 import {dataCorrupt} from '../../errors/coded-error.js'
 import {type Disk, withFile} from '../disk.js'
+import {crc32} from './crc32.js'
 
 export interface FileSummary {
   /** Relative to the directory that was listed. */

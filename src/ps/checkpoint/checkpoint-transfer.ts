@@ -8,10 +8,10 @@
  *   resumes such a part only for the same content, because a name can mean different files on two servers.
  */
 import {dirname, join, normalize, relative} from 'node:path'
-import {crc32} from 'node:zlib'
 import type {PartitionId} from '../../entity/ids.js'
 import {type Disk, readBytesAt, withFile} from '../../env/disk.js'
 import type {Env} from '../../env/env.js'
+import {crc32} from '../../env/files/crc32.js'
 import {type FileSummary, fileSummary} from '../../env/files/file-summary.js'
 import {inside} from '../../env/files/inside.js'
 import type {NodePlace} from '../../env/net/introduction.js'

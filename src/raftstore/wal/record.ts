@@ -12,7 +12,7 @@
  * is the reason why a damaged byte of a header can be corrected (`correctedRecordAt`). Earlier versions wrote 0 there,
  * and no version reads it in a record whose CRC is right.
  */
-import {crc32} from 'node:zlib'
+import {crc32} from '../../env/files/crc32.js'
 
 export const RecordKind = {
   /** The state of all groups, first in every segment; its payload is defined in `opening.ts`. */
