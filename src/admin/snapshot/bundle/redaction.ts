@@ -196,13 +196,12 @@ export class StrictRedaction implements Redaction {
 
   #placeholderFor(name: string): string {
     if (ownNames.has(name)) return name
-    const known = this.#placeholders.get(name)
-    if (known !== undefined) return known
-    const placeholder = `${/^[\d.]+$|:/.test(name) ? 'host' : 'name'}${this.#placeholders.size + 1}`
-    this.#placeholders.set(name, placeholder)
-    this.#usedPlaceholders.add(placeholder)
-    if (name.includes(':')) this.#withColons = [...this.#withColons, name].sort((a, b) => b.length - a.length)
-    return placeholder
+    return this.#placeholders.getOrInsertComputed(name, () => {
+      const placeholder = `${/^[\d.]+$|:/.test(name) ? 'host' : 'name'}${this.#placeholders.size + 1}`
+      this.#usedPlaceholders.add(placeholder)
+      if (name.includes(':')) this.#withColons = [...this.#withColons, name].sort((a, b) => b.length - a.length)
+      return placeholder
+    })
   }
 
   /** A placeholder may look like a host name and must not be replaced again. */
