@@ -12,6 +12,8 @@ export function tuneV8ForServing(): void {
   setFlagsFromString('--heap-growing-percent=200')
   // Without this, V8 also starts a full collection for every 64 MB of buffers, and a load takes a third longer.
   setFlagsFromString('--external-memory-accounted-in-global-limit')
+  // Buffers may grow to twice their live size. With the default of 1.3, a load has twice as many full collections.
+  setFlagsFromString('--external-memory-max-growing-factor=2')
   // Each new thread and each new kind of load makes V8 compile for a second or more, on several cores at once.
   for (const thread of v8Threads()) lowerThreadPriority(thread)
   // Less inlining than the default of 920 bytes halves the compile time, and requests are no slower.
