@@ -1,8 +1,8 @@
-/** The CRC-32 of logs and stored files. On x64, `@node-rs/crc32` is up to three times as fast as the zlib of Node.js. */
+/** CRC-32 for bulk data. On x64, `@node-rs/crc32` is up to three times as fast as the zlib of Node.js. */
 import {createRequire} from 'node:module'
 import {crc32 as zlibCrc32} from 'node:zlib'
 
-/** For fewer bytes, zlib is faster, because its call costs less. */
+/** Below this length, zlib is faster, because it has less overhead per call. */
 const longBytesMin = 512
 
 let crc32OfLong: ((bytes: Uint8Array, initial: number) => number) | undefined
