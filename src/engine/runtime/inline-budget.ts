@@ -23,6 +23,7 @@ export class InlineBudget {
   #overlappedAtMs = Number.NEGATIVE_INFINITY
   #isTurnOpen = false
   #creditMs = creditMsMax
+  #wasLateWithoutCredit = false
   #refilledAtMs: number
 
   constructor(
@@ -33,8 +34,12 @@ export class InlineBudget {
     this.#refilledAtMs = clock.nowMs()
   }
 
-  isShort(expectedMs: number): boolean {
-    return expectedMs <= shortMs
+  /**
+   * Whether the search runs here rather than wait for the start of a thread. One pause of the scheduler can use up the credit, so it
+   * takes a second late search to forbid that.
+   */
+  allowsDuringStart(expectedMs: number): boolean {
+    return expectedMs <= shortMs && (!this.#wasLateWithoutCredit || this.fits(expectedMs))
   }
 
   /** Whether the search may hold up the calling thread at all. */
@@ -53,6 +58,7 @@ export class InlineBudget {
 
   spend(expectedMs: number, tookMs: number): void {
     const excessMs = tookMs - Math.max(this.#msMax, 2 * expectedMs)
+    this.#wasLateWithoutCredit = excessMs > 0 && this.#creditMs <= 0
     if (excessMs > 0) this.#creditMs = Math.max(-creditMsMax, this.#refill() - excessMs)
     if (this.#isTurnOpen) return
     this.#isTurnOpen = true

@@ -147,8 +147,7 @@ export class ThreadedRuntime implements EngineRuntime {
     if (this.#inline.allows(expectedMs, pool.isIdle)) return this.#callingThread.run(task, input, options)
     if (task.packing === undefined || !isForMailbox(options))
       return this.#searches.run(options, () => pool.run(task, input, options))
-    // A short search does not wait for the start of a thread.
-    if (!pool.hasReadyWorker && this.#inline.isShort(expectedMs) && this.#inline.fits(expectedMs)) {
+    if (!pool.hasReadyWorker && this.#inline.allowsDuringStart(expectedMs)) {
       pool.prepare()
       return this.#callingThread.run(task, input, options)
     }

@@ -25,17 +25,13 @@ export interface WorkerPoolParts {
 }
 
 export class WorkerPool {
+  /** How many workers have ended without being asked to. */
+  losses = 0
   /** By thread number. A worker keeps its number until it has ended. */
   readonly #workers = new Map<number, TaskWorker>()
   #isStopped = false
-  #losses = 0
 
   constructor(private readonly parts: WorkerPoolParts) {}
-
-  /** How many workers have ended without being asked to. */
-  get losses(): number {
-    return this.#losses
-  }
 
   get isIdle(): boolean {
     for (const {tasks} of this.#workers.values()) if (tasks > 0) return false
@@ -114,7 +110,7 @@ export class WorkerPool {
     void worker.ended.then((cause) => {
       this.#workers.delete(number)
       if (cause === null) return
-      this.#losses++
+      this.losses++
       env.log.error('engine.process.lost', {cause, ...fields})
     })
     return worker

@@ -68,6 +68,24 @@ test('the calling thread does not run a burst at once, also if that overflows th
   expect((await Promise.all(searches)).map(({sum}) => sum)).toEqual(new Array(200).fill(6))
 })
 
+test.each([
+  ['a pause in one search makes none wait', [200, 0, 0, 0], [true, true, true, true]],
+  ['a slow disk holds the calling thread twice', [200, 200, 200, 200], [true, true, false, false]],
+  ['a very slow disk does the same', [5_000, 5_000, 5_000], [true, true, false]],
+])('while the first worker starts, %s', async (_, durations, areHere) => {
+  const {runtime, clock} = trialRuntime()
+  let nowMs = clock.nowMs()
+  clock.nowMs = () => nowMs
+  const searches = durations.map(async (ms) => {
+    const run: typeof addUp.run = (...parts) => {
+      nowMs += ms
+      return addUp.run(...parts)
+    }
+    return (await runtime.search({...addUp, run}, input, short)).threadId === threadId
+  })
+  expect(await Promise.all(searches)).toEqual(areHere)
+})
+
 test('an input that is too large for a slot goes as a message', async () => {
   const {runtime, onWorker} = await started()
   const words = new Uint32Array(100_000).fill(1)
