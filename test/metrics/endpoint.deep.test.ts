@@ -12,29 +12,52 @@ const isAbsent = (name: string) =>
   /_tls_|_backup_|_role_|_partition_change_/.test(name) ||
   (!hasEtcd && name.includes('_etcd_'))
 
+const secondsSince = (startMs: number) => (performance.now() - startMs) / 1_000
+
+/** A scrape lacks the figures of an etcd that takes more than a second, so this one is repeated until it has all families. */
+async function wholeScrape(port: number): Promise<string> {
+  let [text, contentType] = ['', '']
+  const missingFamilies = async () => {
+    const answer = await fetch(`http://127.0.0.1:${port}/metrics`)
+    text = await answer.text()
+    contentType = answer.headers.get('content-type') ?? ''
+    return Object.keys(families).filter((name) => !isAbsent(name) && !text.includes(`# TYPE ${name} `))
+  }
+  await expect.poll(missingFamilies).toEqual([])
+  expect(contentType).toMatch(/^text\/plain/)
+  return text
+}
+
+/** The bound is a time that the test has measured around the same event, so it holds on a machine of any speed. */
+function expectSeconds(text: string, sample: RegExp, secondsMax: number): void {
+  const seconds = Number(sample.exec(text)?.[1])
+  expect(seconds, sample.source).toBeGreaterThan(0)
+  expect(seconds, sample.source).toBeLessThan(secondsMax)
+}
+
 let cluster: MonitoredCluster | undefined
 afterEach(() => cluster?.stop())
 
 test('a process has its metrics and probes on the monitoring port of each role', async () => {
+  const startedAt = performance.now()
   cluster = await MonitoredCluster.start()
   await cluster.fill(1)
+  const filledAt = performance.now()
   await cluster.search()
   await cluster.search()
+  const searchedSeconds = secondsSince(filledAt)
   await cluster.closeToWrites()
   for (const port of cluster.monitors) {
     expect(await (await fetch(`http://127.0.0.1:${port}/live`)).text()).toBe('live\n')
-    const answer = await fetch(`http://127.0.0.1:${port}/metrics`)
-    expect(answer.headers.get('content-type')).toMatch(/^text\/plain/)
-    const text = await answer.text()
-    for (const name of Object.keys(families)) if (!isAbsent(name)) expect(text).toContain(`# TYPE ${name} `)
+    const text = await wholeScrape(port)
     expect(text).toMatch(
       /vearch_partition_documents\{node="1",partition="1",db="db",space="items",cluster="test"\} 1\n/,
     )
     expect(text).toMatch(/vearch_partition_refuses_writes\{.*space="items".*\} 1\n/)
     expect(text).toMatch(/vearch_searches_total\{.*space="items".*\} 2\n/)
-    expect(text).toMatch(/vearch_search_engine_seconds_total\{.*space="items".*\} 0\.0\d+\n/)
+    expectSeconds(text, /vearch_search_engine_seconds_total\{.*space="items".*\} (.*)/, searchedSeconds)
     expect(text).toMatch(/vearch_search_candidates_total\{.*space="items".*\} 0\n/)
-    expect(text).toMatch(/vearch_registration_age_seconds\{role="router".*\} [0-5]\.\d+\n/)
+    expectSeconds(text, /vearch_registration_age_seconds\{role="router".*\} (.*)/, secondsSince(startedAt))
     expect(text).toMatch(/vearch_server_up\{node="1",cluster="test"\} 1\n/)
     expect(text).toMatch(
       /http_request_duration_seconds_count\{.*role="router",method="POST",route="\/document\/upsert"/,
