@@ -333,7 +333,7 @@ test('the routes of backups take the id of a db', async () => {
   await cluster.ask('POST', path, {command: 'backup', directory, version_id: 'v'})
   const statusAt = (route: string) =>
     cluster.ask<{status: string}>('GET', `${route}/progress`).then(({status}) => status)
-  await expect.poll(() => statusAt(`${path}/versions/v`), {timeout: 20_000}).toBe('completed')
+  await expect.poll(() => statusAt(`${path}/versions/v`)).toBe('completed')
   expect(await statusAt(`/restore/dbs/${id}/spaces/plain`)).toBe('completed')
   await cluster.ask('DELETE', `${path}/versions/v`, {directory})
   await cluster.ask('PUT', `${path}/schedule`, {directory})

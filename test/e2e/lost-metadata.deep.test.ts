@@ -51,7 +51,7 @@ async function filled(name: string, more: object): Promise<Space> {
 }
 async function serves(name: string, more = {}) {
   const read = async () => (await cluster.request('POST', '/document/query', {...at(name), document_ids: ids})).body
-  await expect.poll(async () => JSON.stringify(await read()), {timeout: 30_000}).toContain(`"total":${ids.length}`)
+  await expect.poll(async () => JSON.stringify(await read())).toContain(`"total":${ids.length}`)
   await until(`${name} takes writes`, () => write(name, ids, more).then(Boolean, () => false))
 }
 async function withoutMaster(work: (data: string) => Promise<unknown>) {
@@ -72,8 +72,7 @@ function processOf(node: number) {
   assert(server !== undefined)
   return server.process
 }
-const isWell = () =>
-  expect.poll(async () => (await run('health', '--explain')).text, {timeout: 30_000, interval: 500}).toMatch(/^OK$/m)
+const isWell = () => expect.poll(async () => (await run('health', '--explain')).text, {interval: 500}).toMatch(/^OK$/m)
 
 it('after all of it is lost, each space returns as its last change left it', async () => {
   await cluster.ask('POST', '/dbs/web')
@@ -150,7 +149,7 @@ it('a record from a replica that had missed a new field is repaired when the oth
   await change('space', 'fields', 'add', 'web/stale', 'weight', 'integer')
   const read = {...at('stale'), document_ids: ['d1']}
   await expect
-    .poll(async () => (await cluster.request('POST', '/document/query', read)).body.data, {timeout: 20_000})
+    .poll(async () => (await cluster.request('POST', '/document/query', read)).body.data)
     .toMatchObject({documents: [{price: 3}]})
 })
 
@@ -182,13 +181,13 @@ it.each(['learner', 'leader'])(
     await server.whenReady()
     await serves(name)
     await move(second, third, false)
-    await expect.poll(members, {timeout: 30_000}).toEqual([...new Set([proposer, third])].sort())
+    await expect.poll(members).toEqual([...new Set([proposer, third])].sort())
     await write(name, ['last'])
     await crashAndLoseMetadata()
 
     await change('meta', 'recover', `space/${db_id}/${id}`, '--as', `web/${name}`)
     const running = () => cluster.ask('GET', '/schedule/replica_changes?running=true')
-    await expect.poll(running, {timeout: 30_000}).toMatchObject({count: 0})
+    await expect.poll(running).toMatchObject({count: 0})
     expect([await members(), (await report()).status]).toEqual([[proposer], 'green'])
     expect(await missingIn(cluster, at(name), [...ids, 'last'])).toEqual([])
     // The ids of changes have begun again, and the replica on the third server has joined by a higher one.

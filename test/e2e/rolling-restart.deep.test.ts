@@ -18,7 +18,7 @@ describe('a rolling restart', {timeout: 300_000}, () => {
     cluster = await TestCluster.start({embedded: true, ps: 2, routers: 2, withAuth: true, detached: true})
     await cluster.createSpace({name: 'one', partition_num: 1, replica_num: 1, dimension: 2})
     await untilHealthy(cluster.conf)
-  }, 120_000)
+  })
 
   afterAll(() => cluster?.stopDetached())
 
@@ -88,7 +88,7 @@ describe('a rolling restart', {timeout: 300_000}, () => {
   })
 })
 
-test('a rolling restart stops no process whose program cannot start again', {timeout: 120_000}, async () => {
+test('a rolling restart stops no process whose program cannot start again', async () => {
   await using installation = await mkdtempDisposable(join(tmpdir(), 'program-'))
   const own = (name: string) => join(installation.path, name)
   for (const name of ['bin', 'package.json']) await cp(join(packageRoot, name), own(name), {recursive: true})

@@ -6,7 +6,7 @@ import {TestCluster} from '../harness/cluster.js'
 import {runCli, runJson, untilHealthy} from '../harness/run-cli.js'
 import {until} from '../harness/until.js'
 
-describe('routine work', {timeout: 120_000}, () => {
+describe('routine work', () => {
   let cluster: TestCluster
   const at = (line: string) => [...line.split(' '), '--conf', cluster.conf]
   /** Runs as a process with a journal of its own. */
@@ -34,7 +34,7 @@ describe('routine work', {timeout: 120_000}, () => {
     const documents = Array.from({length: 300}, (_, id) => ({_id: `d${id}`, v: Array(64).fill(id)}))
     await cluster.ask('POST', '/document/upsert', {db_name: 'db', space_name: 's', documents})
     await untilHealthy(cluster.conf)
-  }, 120_000)
+  })
 
   afterAll(() => cluster.stop())
 

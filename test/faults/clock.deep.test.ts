@@ -6,7 +6,7 @@ import {ClusterUnderFault} from './cluster-under-fault.js'
 
 const describeWithClock = fakeTime === null ? describe.skip : describe
 
-describeWithClock('a clock is an hour slow', {timeout: 120_000}, () => {
+describeWithClock('a clock is an hour slow', () => {
   let under: ClusterUnderFault
   let wrong: NodeProcess | undefined
   beforeAll(async () => {

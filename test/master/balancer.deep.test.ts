@@ -31,13 +31,12 @@ test('a notice says why leaders stay uneven, until they are even', async () => {
   }
   await harness.call('POST', '/dbs/d')
   expect(await harness.call('POST', '/dbs/d/spaces', spaceBody('s', {replica_num: 2}))).toMatchObject({code: 0})
-  const patiently = {timeout: 20_000}
   const notice = () => view.records.get(harness.keys.notice('balance'))
   const metrics = () =>
     Promise.all(['vearch_balance_stalled', 'vearch_balance_steps_total'].map((name) => harness.master.metric(name)))
-  await expect.poll(notice, patiently).toMatchObject({desc: 'the servers with less load have no room'})
+  await expect.poll(notice).toMatchObject({desc: 'the servers with less load have no room'})
   expect(await metrics()).toEqual([1, 0])
   diskShare = 0.1
-  await expect.poll(metrics, patiently).toEqual([0, 1])
+  await expect.poll(metrics).toEqual([0, 1])
   expect(notice()).toBeUndefined()
 })

@@ -11,6 +11,7 @@ import {EmbeddedStore} from '../../src/meta/embedded/embedded-store.js'
 import {EtcdReader} from '../../src/meta/etcd-reader/etcd-reader.js'
 import type {EtcdStore} from '../../src/meta/etcd-store.js'
 import {freePorts, startEtcd} from '../harness/etcd.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {until} from '../harness/until.js'
 import {test as testWithEtcd} from '../harness/with-etcd.js'
 import {env} from './embedded-env.js'
@@ -170,7 +171,7 @@ testWithEtcd('etcdctl needs --user', async () => {
   const etcdctl = (...words: string[]) =>
     promisify(execFile)('etcdctl', ['--endpoints', `127.0.0.1:${port}`, ...words], {
       env: {...process.env, ETCDCTL_API: '3'},
-      timeout: 15_000,
+      timeout: allowedMs(15_000),
     })
   expect((await etcdctl('--user', 'root:the key', 'put', 'c', '1')).stdout).toBe('OK\n')
   await expect(etcdctl('get', 'c')).rejects.toMatchObject({stderr: expect.stringContaining('user name is empty')})

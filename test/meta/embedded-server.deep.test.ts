@@ -11,6 +11,7 @@ import {Etcd3} from 'etcd3'
 import {afterAll, beforeAll, expect} from 'vitest'
 import {EmbeddedStore} from '../../src/meta/embedded/embedded-store.js'
 import {EtcdWire} from '../contract/etcd-wire.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 import {env} from './embedded-env.js'
@@ -34,7 +35,10 @@ afterAll(async () => {
 
 const etcdctlEnv = {...process.env, ETCDCTL_API: '3'}
 const etcdctl = async (...words: string[]): Promise<string> => {
-  const {stdout} = await run('etcdctl', ['--endpoints', endpoint, ...words], {env: etcdctlEnv, timeout: 15_000})
+  const {stdout} = await run('etcdctl', ['--endpoints', endpoint, ...words], {
+    env: etcdctlEnv,
+    timeout: allowedMs(15_000),
+  })
   return stdout.trim()
 }
 const errorOf = async (...words: string[]): Promise<string> => {

@@ -104,13 +104,12 @@ test.skipIf(!hasPrometheus || !hasEtcd)('faults of routine work and of teams hav
   const command = async (line: string) =>
     (await runJson([...line.split(' '), '--conf', join(running.directory, 'm1.toml')])).body
   const change = async (line: string) => expect(await command(`${line} --yes`)).toMatchObject({ok: true})
-  const patiently = {timeout: 30_000, interval: 300}
   const alerts = async () => (await alertsIn(scraping)).filter((name) => name !== 'VearchDiskNearlyFull')
   const storage = join(running.directory, 'backups')
   await change(`backup schedule db/items --to ${storage} --every 2s`)
   await change('role create team --grant ResourceDocument=ReadOnly --confine db --reads 1 --storage 1GB')
   const counts = 'count(0 < vearch_backup_age_seconds < 60) + count(0 < vearch_role_storage_ratio < 0.01)'
-  await expect.poll(() => scraping.query(counts), patiently).toEqual([2])
+  await expect.poll(() => scraping.query(counts), {interval: 300}).toEqual([2])
   expect([await alerts(), await scraping.query('vearch_etcd_open')]).toEqual([[], [0, 0]])
 
   await rename(storage, `${storage}.away`)
@@ -136,7 +135,7 @@ test.skipIf(!hasPrometheus || !hasEtcd)('faults of routine work and of teams hav
     'RoleRateLimited',
     'EtcdOpen',
   ]
-  await expect.poll(alerts, patiently).toEqual(fired.map((name) => `Vearch${name}`))
+  await expect.poll(alerts, {interval: 300}).toEqual(fired.map((name) => `Vearch${name}`))
   const codes = ['VC175', 'VC180', 'VC185', 'VC186', 'VC190']
   expect((await command(`doctor ${codes.join(' ')}`)).data?.map(({code}) => code)).toEqual(codes)
 })

@@ -59,8 +59,7 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
   })
 
   const open = (view: string) => visit(browser, `${cluster.routers[0]?.url}/ui#/${view}`)
-  const texts = (page: Page, selector: string) =>
-    expect.poll(() => page.locator(selector).allInnerTexts(), {timeout: 20_000})
+  const texts = (page: Page, selector: string) => expect.poll(() => page.locator(selector).allInnerTexts())
   async function changeSpaces(page: Page, change: (spaces: readonly SpaceInfo[]) => readonly SpaceInfo[]) {
     const data = change((await cluster.ask('GET', '/dbs/db/spaces')) as SpaceInfo[])
     await page.route('**/dbs/db/spaces', (route) => route.fulfill({json: {code: 0, data}}))
@@ -297,7 +296,7 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     await page.getByRole('link', {name: 'db/s199'}).click()
     for (const role of ['heading', 'link'] as const) {
       const place = async () => (await page.getByRole(role, {name: 'db/s199'}).boundingBox())?.y ?? -1
-      await expect.poll(place, {timeout: 20_000}).toSatisfy((y: number) => y >= 0 && y < 860)
+      await expect.poll(place).toSatisfy((y: number) => y >= 0 && y < 860)
     }
     await expectAccessible(page)
     expect(faults).toEqual([])
@@ -315,7 +314,7 @@ describe.skipIf(!hasBrowser)('the page, with irregular data', () => {
     }
     await page.evaluate(`location.hash = '#/data/db/s150/schema'`)
     const place = async () => (await page.getByRole('link', {name: 'db/s150'}).boundingBox())?.y ?? -1
-    await expect.poll(place, {timeout: 20_000}).toSatisfy((y: number) => y >= 0 && y < 860)
+    await expect.poll(place).toSatisfy((y: number) => y >= 0 && y < 860)
     await page.getByRole('button', {name: 'Skip to the content'}).press('Enter')
     await expectTabToReachSpace()
     await page.getByLabel('Find a space').fill('S19')

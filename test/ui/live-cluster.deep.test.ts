@@ -157,7 +157,7 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     // A document is not its own neighbour, so the search begins at one that the filter does not match.
     await page.goto(`${url}#/data/db/late/search?id=60`)
     await page.getByRole('checkbox', {name: '9007199254740993'}).check()
-    await expect.poll(() => page.locator('.hits li').count(), {timeout: 20_000}).toBe(3)
+    await expect.poll(() => page.locator('.hits li').count()).toBe(3)
     expect(faults).toEqual([])
   })
 
@@ -292,7 +292,7 @@ describe.skipIf(!hasBrowser)('the page of a router', () => {
     await page
       .getByText(/node \d is down/)
       .first()
-      .waitFor({timeout: 60_000})
+      .waitFor()
     await page.getByText('vearchctl node start ps').first().waitFor()
     await expectAccessible(page)
     expect(faults).toEqual([])

@@ -81,8 +81,7 @@ describe.skipIf(!hasBrowser)('the search of the page', () => {
     await visited.page.keyboard.press('Enter')
     return visited
   }
-  const texts = (page: Page, selector: string) =>
-    expect.poll(() => page.locator(selector).allInnerTexts(), {timeout: 20_000})
+  const texts = (page: Page, selector: string) => expect.poll(() => page.locator(selector).allInnerTexts())
   const idsOn = (page: Page) => page.locator('.hits dl div:last-child dd').allInnerTexts()
 
   test('is at the address that the router has printed', async () => {

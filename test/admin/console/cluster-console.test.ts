@@ -97,5 +97,5 @@ test('the last overview is not shown after a newer one has failed', async () => 
   cutOff()
   nowMs += 2_000
   expect(await shared.overview('en')).toBe(first)
-  await expect.poll(() => shared.overview('en').catch(() => 'failed'), {timeout: 5_000}).toBe('failed')
+  await expect.poll(() => shared.overview('en').catch(() => 'failed')).toBe('failed')
 })
