@@ -11,19 +11,20 @@ const isAbsent = (name: string) =>
   name === 'vearch_raft_member_lag_entries' ||
   /_tls_|_backup_|_role_|_partition_change_/.test(name) ||
   (!hasEtcd && name.includes('_etcd_'))
+const expectedFamilies = Object.keys(families).filter((name) => !isAbsent(name))
 
 const secondsSince = (startMs: number) => (performance.now() - startMs) / 1_000
 
-/** A scrape lacks the figures of an etcd that takes more than a second, so this one is repeated until it has all families. */
-async function wholeScrape(port: number): Promise<string> {
+/** A scrape omits the metrics of an etcd that takes more than a second to answer, so it is repeated until it has them. */
+async function scrapeWithEtcd(port: number): Promise<string> {
   let [text, contentType] = ['', '']
-  const missingFamilies = async () => {
+  const missingOfEtcd = async () => {
     const answer = await fetch(`http://127.0.0.1:${port}/metrics`)
     text = await answer.text()
     contentType = answer.headers.get('content-type') ?? ''
-    return Object.keys(families).filter((name) => !isAbsent(name) && !text.includes(`# TYPE ${name} `))
+    return expectedFamilies.filter((name) => name.includes('_etcd_') && !text.includes(`# TYPE ${name} `))
   }
-  await expect.poll(missingFamilies).toEqual([])
+  await expect.poll(missingOfEtcd).toEqual([])
   expect(contentType).toMatch(/^text\/plain/)
   return text
 }
@@ -49,7 +50,8 @@ test('a process has its metrics and probes on the monitoring port of each role',
   await cluster.closeToWrites()
   for (const port of cluster.monitors) {
     expect(await (await fetch(`http://127.0.0.1:${port}/live`)).text()).toBe('live\n')
-    const text = await wholeScrape(port)
+    const text = await scrapeWithEtcd(port)
+    for (const name of expectedFamilies) expect(text).toContain(`# TYPE ${name} `)
     expect(text).toMatch(
       /vearch_partition_documents\{node="1",partition="1",db="db",space="items",cluster="test"\} 1\n/,
     )
