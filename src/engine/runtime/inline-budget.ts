@@ -23,7 +23,7 @@ export class InlineBudget {
   #overlappedAtMs = Number.NEGATIVE_INFINITY
   #isTurnOpen = false
   #creditMs = creditMsMax
-  #wasLateWithoutCredit = false
+  #hasOverrunWithoutCredit = false
   #refilledAtMs: number
 
   constructor(
@@ -35,14 +35,14 @@ export class InlineBudget {
   }
 
   /**
-   * Whether the search runs here rather than wait for the start of a thread. One pause of the scheduler can use up the credit, so it
-   * takes a second late search to forbid that.
+   * Whether the search may run here while the first worker starts. One preempted search can use up the credit, so short searches
+   * go on without credit until one of them overruns its estimate too.
    */
   allowsDuringStart(expectedMs: number): boolean {
-    return expectedMs <= shortMs && (!this.#wasLateWithoutCredit || this.fits(expectedMs))
+    return expectedMs <= shortMs && (!this.#hasOverrunWithoutCredit || this.fits(expectedMs))
   }
 
-  /** Whether the search may hold up the calling thread at all. */
+  /** Whether the search is short enough for the calling thread, and credit is left. */
   fits(expectedMs: number): boolean {
     return expectedMs <= this.#msMax && (this.#creditMs > 0 || this.#refill() > 0)
   }
@@ -58,7 +58,7 @@ export class InlineBudget {
 
   spend(expectedMs: number, tookMs: number): void {
     const excessMs = tookMs - Math.max(this.#msMax, 2 * expectedMs)
-    this.#wasLateWithoutCredit = excessMs > 0 && this.#creditMs <= 0
+    this.#hasOverrunWithoutCredit = excessMs > 0 && this.#creditMs <= 0
     if (excessMs > 0) this.#creditMs = Math.max(-creditMsMax, this.#refill() - excessMs)
     if (this.#isTurnOpen) return
     this.#isTurnOpen = true
