@@ -16,6 +16,7 @@ import {decodeDocuments} from '../../src/rpc/document-codec.js'
 import type {PsCaller, PsRequest} from '../../src/rpc/ps-api.js'
 import {ModelEngine} from '../harness/model-engine.js'
 import {property} from '../harness/property.js'
+import {VirtualClock} from '../harness/virtual-clock.js'
 import {part, remove, testEnv, testSpace, upsert, whole} from './fixtures.js'
 
 let root: string
@@ -102,7 +103,7 @@ class Targets implements Pick<PsCaller, 'call'> {
 }
 
 const targets = [first, second].map((partition) => ({partition, host: '', port: partition}))
-const step = (budgetMs = 10_000) => ({partitionId: old, change: 2, targets, budgetMs})
+const step = {partitionId: old, change: 2, targets, budgetMs: 10_000}
 const never = new AbortController().signal
 
 async function prepared() {
@@ -113,14 +114,14 @@ async function prepared() {
   ]
   const rpc = new Targets(new Map(replicas.map((replica, at) => [[first, second][at] ?? 0, replica])))
   const propose = (payload: Uint8Array) => source.apply(payload)
-  const copy = () =>
-    new DocumentCopying({id: old, state: source.state, clock: testEnv.clock, rpc, propose}).copy(step(), never)
+  const clock = new VirtualClock()
+  const copy = () => new DocumentCopying({id: old, state: source.state, clock, rpc, propose}).copy(step, never)
   const enter = async (state: PartitionChangeState, version: number) => {
     const space = spaceIn(state, version)
     for (const replica of [source, ...replicas]) await replica.apply({kind: 'updateSpace', space})
   }
   const copied = async () => (await Promise.all(replicas.map((replica) => replica.documents()))).flat()
-  return {source, replicas, rpc, copy, enter, copied}
+  return {source, replicas, rpc, clock, copy, enter, copied}
 }
 
 const byId = (a: {id: string}, b: {id: string}) => (a.id < b.id ? -1 : 1)
@@ -141,16 +142,14 @@ describe('a partition that is replaced', () => {
   })
 
   test('sends what it has read although the same few documents change between any two reads', async () => {
-    const {source, enter, rpc} = await prepared()
+    const {source, enter, rpc, copy} = await prepared()
     await enter('copying', 3)
     await source.apply(upsert(whole('a', 0)))
     const sent = vi.spyOn(rpc, 'call')
-    const propose = (payload: Uint8Array) => source.apply(payload)
-    const copying = new DocumentCopying({id: old, state: source.state, clock: testEnv.clock, rpc, propose})
-    const copy = copying.copy(step(), never)
+    const copying = copy()
     for (let n = 1; n <= 50; n++) await source.apply(upsert(whole('a', n)))
     expect(sent).toHaveBeenCalled()
-    expect(await copy).toMatchObject({waiting: 0})
+    expect(await copying).toMatchObject({waiting: 0})
   })
 
   test('copies each document to its new partition, then the changes, and says when that is all', async () => {
@@ -164,6 +163,21 @@ describe('a partition that is replaced', () => {
     expect(source.state.transfer.waiting).toBe(3)
     await enter('sealed', 4)
     expect(await copy()).toEqual({docid: 701, nextDocid: 701, waiting: 0, isSealed: true})
+    expect((await copied()).sort(byId)).toEqual((await source.documents()).sort(byId))
+  })
+
+  test('says how far it has come when its time is up, and goes on from there', async () => {
+    const {source, rpc, clock, copy, enter, copied} = await prepared()
+    await source.apply(upsert(...Array.from({length: 1_500}, (_, n) => whole(`d${n}`, n))))
+    await enter('sealed', 4)
+    const {call} = rpc
+    rpc.call = (...request) => clock.sleep(step.budgetMs).then(() => call(...request))
+    const {docid, nextDocid} = await copy()
+    expect(docid).toBeGreaterThan(0)
+    expect(docid).toBeLessThan(nextDocid)
+    expect(await copied()).toHaveLength(docid)
+    rpc.call = call
+    expect(await copy()).toEqual({docid: 1_500, nextDocid: 1_500, waiting: 0, isSealed: true})
     expect((await copied()).sort(byId)).toEqual((await source.documents()).sort(byId))
   })
 
