@@ -7,6 +7,7 @@ import type {BackupProgress} from '../../src/master/backup/backup-tasks.js'
 import {RpcClient} from '../../src/rpc/client.js'
 import type {RangeDigest} from '../../src/rpc/ps-messages.js'
 import type {TestCluster} from '../harness/cluster.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {until} from '../harness/until.js'
 
 /** The parameters of a request that name the storage. */
@@ -94,7 +95,9 @@ export async function digests(cluster: TestCluster, space: string): Promise<Omit
             const server = servers.find(({server: {name}}) => name === node)?.server
             const address = {host: server?.ip ?? '', port: server?.rpc_port ?? 0}
             const request = {partitionId: partitionId(id), from: 0, count: 1_024}
-            const {applied: _, ...digest} = await client.call(address, 'digestDocuments', request, {timeoutMs: 30_000})
+            const {applied: _, ...digest} = await client.call(address, 'digestDocuments', request, {
+              timeoutMs: allowedMs(30_000),
+            })
             return digest
           }),
         ),

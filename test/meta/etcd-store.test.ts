@@ -67,7 +67,7 @@ describe('when no server listens', () => {
   test('a write that is refused while etcd starts succeeds once etcd is ready', async () => {
     const store = open(proxy.endpoint)
     proxy.cut()
-    const written = store.transact(write, {timeoutMs: 10_000})
+    const written = store.transact(write, {timeoutMs: allowedMs(10_000)})
     await etcd.kill()
     proxy.resume()
     await etcd.restart()
@@ -210,7 +210,7 @@ describe('with authentication', () => {
     await watch.snapshot()
     await guarded.kill()
     await guarded.restart()
-    await store.transact({then: [{type: 'put', key: '/guarded/a', value: '1'}]}, {timeoutMs: 10_000})
+    await store.transact({then: [{type: 'put', key: '/guarded/a', value: '1'}]}, {timeoutMs: allowedMs(10_000)})
     expect((await watch.take(1)).map(describeEvent)).toEqual(['put /guarded/a 1'])
     await watch.end()
   })

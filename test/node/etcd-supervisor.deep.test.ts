@@ -15,6 +15,7 @@ import {EtcdSupervisor} from '../../src/node/etcd-supervisor.js'
 import {WatchProbe} from '../contract/watch-probe.js'
 import {type Compiled, compile} from '../harness/compiled.js'
 import {freePorts} from '../harness/etcd.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {until} from '../harness/until.js'
 import {describe, test} from '../harness/with-etcd.js'
 
@@ -76,9 +77,13 @@ async function withStore<T>({endpoint}: EtcdSupervisor, use: (store: EtcdStore) 
   }
 }
 const write = (supervisor: EtcdSupervisor, value: string) =>
-  withStore(supervisor, (store) => store.transact({then: [{type: 'put', key: '/a', value}]}, {timeoutMs: 20_000}))
+  withStore(supervisor, (store) =>
+    store.transact({then: [{type: 'put', key: '/a', value}]}, {timeoutMs: allowedMs(20_000)}),
+  )
 const read = (supervisor: EtcdSupervisor) =>
-  withStore(supervisor, async (store) => new TextDecoder().decode((await store.get('/a', {timeoutMs: 20_000}))?.value))
+  withStore(supervisor, async (store) =>
+    new TextDecoder().decode((await store.get('/a', {timeoutMs: allowedMs(20_000)}))?.value),
+  )
 
 const etcdPid = ({pidFile}: EtcdSpec) => Number(readFileSync(pidFile, 'utf8').split(' ')[0])
 /** Returns false as soon as the process has exited, even if its parent has not collected it yet. */

@@ -16,6 +16,7 @@ import {Router} from '../../src/router/router.js'
 import {RpcClient} from '../../src/rpc/client.js'
 import type {TestEtcd} from '../harness/etcd.js'
 import {ModelEngine} from '../harness/model-engine.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {basic, MasterHarness, type Reply, signkey} from '../master/cluster-harness.js'
 import {postJson, testConfig, testEnv} from '../ps/fixtures.js'
 
@@ -44,7 +45,7 @@ export class RunningRouter {
       version,
       hostZone: '',
     })
-    await router.start(AbortSignal.timeout(10_000))
+    await router.start(AbortSignal.timeout(allowedMs(10_000)))
     const app = routerApp(router)
     const port = await listen(app, {host: '127.0.0.1', port: 0})
     return new RunningRouter(router, app, store, rpc, `http://127.0.0.1:${port}`)

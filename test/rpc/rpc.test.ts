@@ -15,6 +15,7 @@ import {DirectCalls} from '../../src/rpc/direct-calls.js'
 import type {PsHandlers} from '../../src/rpc/ps-api.js'
 import {RpcServer, type RpcServerOptions} from '../../src/rpc/server.js'
 import type {RpcHandlers} from '../../src/rpc/session.js'
+import {allowedMs} from '../harness/repeatable.js'
 import {startTcpProxy} from '../harness/tcp-proxy.js'
 import {until} from '../harness/until.js'
 
@@ -22,6 +23,8 @@ const env = systemEnv(silentLog)
 const host = '127.0.0.1'
 const authKey = 'the key of this cluster'
 const flush = {partitionId: partitionId(1)}
+/** For calls whose timeout is not under test. */
+const patient = {timeoutMs: allowedMs(30_000)}
 const stored = {id: 'a', docid: 7, fields: {f: 'ü', n: null, big: 2n ** 62n}, vectors: {v: Float32Array.of(1, 2)}}
 
 const cleanups: (() => Promise<unknown>)[] = []
@@ -78,7 +81,7 @@ describe('a call', () => {
       conditions: [condition, {...condition, value: 5n}, {...condition, value: 5}],
     } as const
     const request = {partitionId: partitionId(2 ** 32 - 1), filter, limit: 3_000_000_000}
-    expect(await client.call(server, 'deleteByFilter', request, {timeoutMs: 5_000})).toEqual({deleted: ['a', 'ü']})
+    expect(await client.call(server, 'deleteByFilter', request, patient)).toEqual({deleted: ['a', 'ü']})
     expect(seen).toEqual([request])
     const read = {
       partitionId: partitionId(1),
@@ -86,7 +89,7 @@ describe('a call', () => {
       projection: {fields: 'all', vectors: []},
       leader: true,
     } as const
-    const answer = await client.call(server, 'get', read, {timeoutMs: 5_000})
+    const answer = await client.call(server, 'get', read, patient)
     expect(answer).toEqual({documents: [stored], left: 2 ** 52, right: -1.5})
   })
 
@@ -105,7 +108,7 @@ describe('a call', () => {
       },
     })
     const client = clientOf()
-    await expect(client.call(server, 'flush', flush, {timeoutMs: 5_000})).rejects.toMatchObject({
+    await expect(client.call(server, 'flush', flush, patient)).rejects.toMatchObject({
       errorName: 'PARTITION_NOT_LEADER',
       detail: 'partition 1',
       outcome: 'rejected',
@@ -113,7 +116,7 @@ describe('a call', () => {
       retryable: true,
       facts: {leader: 3},
     })
-    await expect(client.call(server, 'forceMerge', flush, {timeoutMs: 5_000})).rejects.toMatchObject({
+    await expect(client.call(server, 'forceMerge', flush, patient)).rejects.toMatchObject({
       errorName: 'INTERNAL_ERROR',
       detail: 'a bug',
       outcome: 'unknown',
@@ -123,13 +126,13 @@ describe('a call', () => {
   it('rejects with the reason of an abort that a function of Node has wrapped', async () => {
     const signal = AbortSignal.abort(new CodedError('CANCELED', 'the backup was cancelled'))
     const server = await serve({flush: () => readFile(import.meta.filename, {signal}).then(() => ({}))})
-    const call = clientOf().call(server, 'flush', flush, {timeoutMs: 5_000})
+    const call = clientOf().call(server, 'flush', flush, patient)
     await expect(call).rejects.toMatchObject({errorName: 'CANCELED', detail: 'the backup was cancelled'})
   })
 
   it.each(['stats', 'toString', '__proto__', 'constructor'])('of an unknown method (%s) is refused', async (method) => {
     const server = await serve({flush: async () => ({})})
-    const call = clientOf().call(server, method as 'flush', flush, {timeoutMs: 5_000})
+    const call = clientOf().call(server, method as 'flush', flush, patient)
     await expect(call).rejects.toMatchObject({errorName: 'METHOD_NOT_IMPLEMENT'})
   })
 
@@ -147,7 +150,7 @@ describe('a call', () => {
     }
     const client = new RpcClient({...env, network: {...env.network, dial}}, {authKey})
     cleanups.push(() => client.stop())
-    const call = () => client.call(server, 'flush', flush, {timeoutMs: 5_000})
+    const call = () => client.call(server, 'flush', flush, patient)
     await call()
     writes = 0
     await Promise.all(Array.from({length: 20}, () => nextTurn(systemClock).then(call)))
@@ -174,7 +177,7 @@ describe('a call', () => {
         projection: {fields: [], vectors: []},
         leader: false,
       }
-      const {documents} = await client.call(portOf(proxy), 'get', request, {timeoutMs: 30_000})
+      const {documents} = await client.call(portOf(proxy), 'get', request, patient)
       expect(documents).toEqual([{...stored, id: `${at}`}])
     })
     await Promise.all(calls)
@@ -187,7 +190,7 @@ describe('a call', () => {
     })
     const client = clientOf()
     const upsert = (bytes: number) =>
-      client.call(server, 'upsert', {partitionId: partitionId(1), documents: Buffer.alloc(bytes)}, {timeoutMs: 30_000})
+      client.call(server, 'upsert', {partitionId: partitionId(1), documents: Buffer.alloc(bytes)}, patient)
     expect(await upsert(40_000_000)).toEqual({results: [{id: '40000000', code: 0}]})
     await expect(upsert(64 * 1024 * 1024)).rejects.toMatchObject({errorName: 'RPC_PARAM_ERROR', outcome: 'rejected'})
     expect(await upsert(1)).toEqual({results: [{id: '1', code: 0}]})
@@ -196,7 +199,7 @@ describe('a call', () => {
   it('fails with an unknown outcome if the answer exceeds the largest frame, because the handler has already run', async () => {
     const server = await serve({checkpointBytes: async () => ({bytes: Buffer.alloc(64 * 1024 * 1024)})})
     const request = {partitionId: partitionId(1), index: 1, path: '', offset: 0, length: 1}
-    const call = clientOf().call(server, 'checkpointBytes', request, {timeoutMs: 30_000})
+    const call = clientOf().call(server, 'checkpointBytes', request, patient)
     await expect(call).rejects.toMatchObject({errorName: 'RPC_PARAM_ERROR', outcome: 'unknown'})
   })
 })
@@ -258,8 +261,8 @@ describe('the limit of concurrent calls', () => {
     const release = deferred()
     const server = await serve({flush: () => release.promise.then(() => ({}))})
     const client = clientOf({inFlightMax: 2})
-    const held = [1, 2].map(() => client.call(server, 'flush', flush, {timeoutMs: 5_000}))
-    const refused = client.call(server, 'flush', flush, {timeoutMs: 5_000})
+    const held = [1, 2].map(() => client.call(server, 'flush', flush, patient))
+    const refused = client.call(server, 'flush', flush, patient)
     await expect(refused).rejects.toMatchObject({
       errorName: 'CALL_RPCCLIENT_FAILED',
       outcome: 'rejected',
@@ -267,7 +270,7 @@ describe('the limit of concurrent calls', () => {
     })
     release.resolve()
     await Promise.all(held)
-    await client.call(server, 'flush', flush, {timeoutMs: 5_000})
+    await client.call(server, 'flush', flush, patient)
   })
 
   it.each([{inFlightMax: 2}, {inFlightPerConnectionMax: 2}])(
@@ -276,7 +279,7 @@ describe('the limit of concurrent calls', () => {
       const release = deferred()
       const server = await serve({flush: () => release.promise.then(() => ({}))}, bounds)
       const client = clientOf()
-      const calls = [1, 2, 3].map(() => client.call(server, 'flush', flush, {timeoutMs: 5_000}))
+      const calls = [1, 2, 3].map(() => client.call(server, 'flush', flush, patient))
       await expect(calls[2]).rejects.toMatchObject({
         errorName: 'SERVICE_UNAVAILABLE',
         outcome: 'rejected',
@@ -340,9 +343,9 @@ describe('a connection', () => {
     const handlers = {flush: async () => ({})}
     const first = await serve(handlers)
     const client = clientOf()
-    await client.call(first, 'flush', flush, {timeoutMs: 5_000})
+    await client.call(first, 'flush', flush, patient)
     await first.stop()
-    await expect(client.call(first, 'flush', flush, {timeoutMs: 5_000})).rejects.toMatchObject({outcome: 'rejected'})
+    await expect(client.call(first, 'flush', flush, patient)).rejects.toMatchObject({outcome: 'rejected'})
     await serve(handlers, {port: first.port})
     await until('a call gets through again', () => succeeds(client.call(first, 'flush', flush, {timeoutMs: 1_000})))
   })
@@ -353,11 +356,11 @@ describe('a connection', () => {
     await first.stop()
     const client = clientOf()
     for (let attempt = 0; attempt < 8; attempt++) {
-      expect(await succeeds(client.call(first, 'ping', {}, {timeoutMs: 5_000}))).toBe(false)
+      expect(await succeeds(client.call(first, 'ping', {}, patient))).toBe(false)
     }
     await serve(handlers, {port: first.port})
-    await expect(client.call(first, 'ping', {}, {timeoutMs: 5_000})).resolves.toEqual({})
-    await expect(client.call(first, 'flush', flush, {timeoutMs: 5_000})).resolves.toEqual({})
+    await expect(client.call(first, 'ping', {}, patient)).resolves.toEqual({})
+    await expect(client.call(first, 'flush', flush, patient)).resolves.toEqual({})
   })
 
   it('that could not be opened gives its reason to a ping that is shorter than the next attempt', async () => {
@@ -380,11 +383,11 @@ describe('a connection', () => {
     const request = {partitionId: partitionId(1), index: 1, path: '', offset: 0, length: 1}
     const slow = clientOf()
     const through = {host, port: Number(proxy.endpoint.split(':')[1])}
-    await slow.call(through, 'checkpointBytes', request, {timeoutMs: 10_000})
+    await slow.call(through, 'checkpointBytes', request, patient)
     proxy.hold()
     const unread = Array.from({length: 40}, () => slow.call(through, 'checkpointBytes', request, {timeoutMs: 300}))
     await Promise.allSettled(unread)
-    const {bytes} = await clientOf().call(server, 'checkpointBytes', request, {timeoutMs: 10_000})
+    const {bytes} = await clientOf().call(server, 'checkpointBytes', request, patient)
     expect(bytes.length).toBe(8_000_000)
   })
 })
@@ -393,7 +396,6 @@ describe.each([
   ['introduces itself', true],
   ['is of an earlier version', false],
 ])('a server that %s', (_what, isIntroduced) => {
-  const options = {timeoutMs: 5_000}
   const serveAs = async (cluster: string, id: number, port = 0) => {
     const flushed: unknown[] = []
     const handlers = {ping: async () => ({nodeId: id, cluster}), flush: async () => ({count: flushed.push(1)})}
@@ -408,7 +410,7 @@ describe.each([
   ])('gets no call for %s, which is reached when it has the address again', async (_other, cluster, id) => {
     const stranger = await serveAs(cluster, id)
     const client = clientOf({cluster: 'shop'})
-    await expect(client.call(placeOf(stranger, 2), 'flush', flush, options)).rejects.toMatchObject({
+    await expect(client.call(placeOf(stranger, 2), 'flush', flush, patient)).rejects.toMatchObject({
       errorName: 'CALL_RPCCLIENT_FAILED',
       outcome: 'rejected',
       retryable: true,
@@ -418,7 +420,7 @@ describe.each([
     await stranger.stop()
     const meant = await serveAs('shop', 2, stranger.port)
     await until('the call has arrived', async () => {
-      await client.call(placeOf(meant, 2), 'flush', flush, options).catch(() => {})
+      await client.call(placeOf(meant, 2), 'flush', flush, patient).catch(() => {})
       return meant.flushed.length === 1
     })
   })
@@ -429,16 +431,16 @@ describe.each([
     const direct = new DirectCalls(env, client)
     direct.servers.push({...placeOf(three, 3), handlers: three.handlers as unknown as PsHandlers})
     for (const caller of [client, direct]) {
-      await caller.call(placeOf(three, 3), 'flush', flush, options)
-      await expect(caller.call(placeOf(three, 2), 'flush', flush, options)).rejects.toThrow('node 3 of cluster shop')
+      await caller.call(placeOf(three, 3), 'flush', flush, patient)
+      await expect(caller.call(placeOf(three, 2), 'flush', flush, patient)).rejects.toThrow('node 3 of cluster shop')
     }
     expect(three.flushed).toHaveLength(2)
   })
 
   it('is checked for its cluster if the address names no node', async () => {
     const {port, flushed} = await serveAs('shop', 3)
-    await clientOf({cluster: 'shop'}).call({host, port}, 'flush', flush, options)
-    await expect(clientOf({cluster: 'test'}).call({host, port}, 'flush', flush, options)).rejects.toThrow('instead')
+    await clientOf({cluster: 'shop'}).call({host, port}, 'flush', flush, patient)
+    await expect(clientOf({cluster: 'test'}).call({host, port}, 'flush', flush, patient)).rejects.toThrow('instead')
     expect(flushed).toHaveLength(1)
   })
 })
@@ -446,23 +448,23 @@ describe.each([
 describe('an unauthenticated peer', () => {
   it('with another key is refused by the server and by the client', async () => {
     const server = await serve({flush: async () => ({})})
-    await expect(clientOf({authKey: 'wrong'}).call(server, 'flush', flush, {timeoutMs: 5_000})).rejects.toMatchObject({
+    await expect(clientOf({authKey: 'wrong'}).call(server, 'flush', flush, patient)).rejects.toMatchObject({
       errorName: 'AUTHENTICATION_FAILED',
       outcome: 'rejected',
       hint: expect.stringContaining('signkey'),
     })
-    await expect(clientOf({authKey: ''}).call(server, 'flush', flush, {timeoutMs: 5_000})).rejects.toMatchObject({
+    await expect(clientOf({authKey: ''}).call(server, 'flush', flush, patient)).rejects.toMatchObject({
       errorName: 'AUTHENTICATION_FAILED',
     })
   })
 
   it('may have either of two keys while the key of the cluster changes', async () => {
     const server = await serve({flush: async () => ({})}, {secondAuthKey: 'the next key'})
-    const callWith = (key: string) => clientOf({authKey: key}).call(server, 'flush', flush, {timeoutMs: 5_000})
+    const callWith = (key: string) => clientOf({authKey: key}).call(server, 'flush', flush, patient)
     await Promise.all([authKey, 'the next key'].map(callWith))
     await expect(callWith('another')).rejects.toMatchObject({errorName: 'AUTHENTICATION_FAILED'})
     const open = await serve({flush: async () => ({})}, {secondAuthKey: ''})
-    const call = clientOf({authKey: ''}).call(open, 'flush', flush, {timeoutMs: 5_000})
+    const call = clientOf({authKey: ''}).call(open, 'flush', flush, patient)
     await expect(call).rejects.toMatchObject({errorName: 'AUTHENTICATION_FAILED'})
   })
 
@@ -477,7 +479,7 @@ describe('an unauthenticated peer', () => {
     }).listen(0, host)
     await once(impostor, 'listening')
     cleanups.push(async () => impostor.close())
-    const call = clientOf().call(portOf(impostor), 'flush', flush, {timeoutMs: 5_000})
+    const call = clientOf().call(portOf(impostor), 'flush', flush, patient)
     await expect(call).rejects.toMatchObject({errorName: 'AUTHENTICATION_FAILED', outcome: 'rejected'})
     expect(Buffer.concat(received).includes('flush')).toBe(false)
   })
@@ -498,7 +500,7 @@ describe('an unauthenticated peer', () => {
     socket.resume()
     socket.write(bytes)
     await closed
-    await clientOf().call(server, 'flush', flush, {timeoutMs: 5_000})
+    await clientOf().call(server, 'flush', flush, patient)
   })
 
   it('that sends half a frame and disconnects does not affect other clients', async () => {
@@ -510,7 +512,7 @@ describe('an unauthenticated peer', () => {
       socket.resume()
       await once(socket, 'close')
     }
-    await clientOf().call(server, 'flush', flush, {timeoutMs: 5_000})
+    await clientOf().call(server, 'flush', flush, patient)
   })
 })
 
@@ -521,13 +523,11 @@ describe('TLS', () => {
 
   it('connects a server and a client that both use it, and refuses a client without TLS or with a wrong key', async () => {
     const server = await serve({flush: async () => ({})}, {tls: {ciphers, pskCallback: () => psk}})
-    expect(await clientOf({tls}).call(server, 'flush', flush, {timeoutMs: 5_000})).toEqual({})
-    await expect(clientOf().call(server, 'flush', flush, {timeoutMs: 5_000})).rejects.toMatchObject({
+    expect(await clientOf({tls}).call(server, 'flush', flush, patient)).toEqual({})
+    await expect(clientOf().call(server, 'flush', flush, patient)).rejects.toMatchObject({
       outcome: 'rejected',
     })
-    await expect(
-      clientOf({tls, authKey: 'wrong'}).call(server, 'flush', flush, {timeoutMs: 5_000}),
-    ).rejects.toMatchObject({
+    await expect(clientOf({tls, authKey: 'wrong'}).call(server, 'flush', flush, patient)).rejects.toMatchObject({
       errorName: 'AUTHENTICATION_FAILED',
     })
   })
@@ -555,10 +555,10 @@ describe('the server', () => {
       },
     })
     const client = clientOf()
-    const running = client.call(server, 'flush', flush, {timeoutMs: 10_000})
+    const running = client.call(server, 'flush', flush, patient)
     await started.promise
     const stopped = server.stop()
-    await expect(client.call(server, 'flush', flush, {timeoutMs: 10_000})).rejects.toMatchObject({
+    await expect(client.call(server, 'flush', flush, patient)).rejects.toMatchObject({
       errorName: 'SERVICE_UNAVAILABLE',
       outcome: 'rejected',
     })
