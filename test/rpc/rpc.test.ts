@@ -24,7 +24,7 @@ const host = '127.0.0.1'
 const authKey = 'the key of this cluster'
 const flush = {partitionId: partitionId(1)}
 /** For calls whose timeout is not under test. */
-const patient = {timeoutMs: allowedMs(30_000)}
+const patient = {timeoutMs: allowedMs(5_000)}
 const stored = {id: 'a', docid: 7, fields: {f: 'ü', n: null, big: 2n ** 62n}, vectors: {v: Float32Array.of(1, 2)}}
 
 const cleanups: (() => Promise<unknown>)[] = []
@@ -177,7 +177,7 @@ describe('a call', () => {
         projection: {fields: [], vectors: []},
         leader: false,
       }
-      const {documents} = await client.call(portOf(proxy), 'get', request, patient)
+      const {documents} = await client.call(portOf(proxy), 'get', request, {timeoutMs: allowedMs(30_000)})
       expect(documents).toEqual([{...stored, id: `${at}`}])
     })
     await Promise.all(calls)
@@ -190,7 +190,12 @@ describe('a call', () => {
     })
     const client = clientOf()
     const upsert = (bytes: number) =>
-      client.call(server, 'upsert', {partitionId: partitionId(1), documents: Buffer.alloc(bytes)}, patient)
+      client.call(
+        server,
+        'upsert',
+        {partitionId: partitionId(1), documents: Buffer.alloc(bytes)},
+        {timeoutMs: allowedMs(30_000)},
+      )
     expect(await upsert(40_000_000)).toEqual({results: [{id: '40000000', code: 0}]})
     await expect(upsert(64 * 1024 * 1024)).rejects.toMatchObject({errorName: 'RPC_PARAM_ERROR', outcome: 'rejected'})
     expect(await upsert(1)).toEqual({results: [{id: '1', code: 0}]})
@@ -199,7 +204,7 @@ describe('a call', () => {
   it('fails with an unknown outcome if the answer exceeds the largest frame, because the handler has already run', async () => {
     const server = await serve({checkpointBytes: async () => ({bytes: Buffer.alloc(64 * 1024 * 1024)})})
     const request = {partitionId: partitionId(1), index: 1, path: '', offset: 0, length: 1}
-    const call = clientOf().call(server, 'checkpointBytes', request, patient)
+    const call = clientOf().call(server, 'checkpointBytes', request, {timeoutMs: allowedMs(30_000)})
     await expect(call).rejects.toMatchObject({errorName: 'RPC_PARAM_ERROR', outcome: 'unknown'})
   })
 })
@@ -383,11 +388,11 @@ describe('a connection', () => {
     const request = {partitionId: partitionId(1), index: 1, path: '', offset: 0, length: 1}
     const slow = clientOf()
     const through = {host, port: Number(proxy.endpoint.split(':')[1])}
-    await slow.call(through, 'checkpointBytes', request, patient)
+    await slow.call(through, 'checkpointBytes', request, {timeoutMs: allowedMs(10_000)})
     proxy.hold()
     const unread = Array.from({length: 40}, () => slow.call(through, 'checkpointBytes', request, {timeoutMs: 300}))
     await Promise.allSettled(unread)
-    const {bytes} = await clientOf().call(server, 'checkpointBytes', request, patient)
+    const {bytes} = await clientOf().call(server, 'checkpointBytes', request, {timeoutMs: 10_000})
     expect(bytes.length).toBe(8_000_000)
   })
 })
@@ -555,10 +560,10 @@ describe('the server', () => {
       },
     })
     const client = clientOf()
-    const running = client.call(server, 'flush', flush, patient)
+    const running = client.call(server, 'flush', flush, {timeoutMs: allowedMs(10_000)})
     await started.promise
     const stopped = server.stop()
-    await expect(client.call(server, 'flush', flush, patient)).rejects.toMatchObject({
+    await expect(client.call(server, 'flush', flush, {timeoutMs: allowedMs(10_000)})).rejects.toMatchObject({
       errorName: 'SERVICE_UNAVAILABLE',
       outcome: 'rejected',
     })
