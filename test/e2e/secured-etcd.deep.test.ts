@@ -87,14 +87,14 @@ describe('the etcd of three masters with [tls]', () => {
     return stdout.split('\n').filter((line) => line.split(', ')[3]?.startsWith('https:')).length
   }
 
-  /** Starts `master etcd secure`, and kills it as soon as the condition holds. */
-  async function secureUntil(condition: () => Promise<boolean>): Promise<void> {
+  /** Starts `master etcd secure`, and sends it the signal as soon as the condition holds. */
+  async function secureUntil(condition: () => Promise<boolean>, signal: NodeJS.Signals, ...flags: string[]) {
     let child: ChildProcess | undefined
-    const words = ['master', 'etcd', 'secure', '--yes', '--conf', cluster.conf]
+    const words = ['master', 'etcd', 'secure', '--yes', '--conf', cluster.conf, ...flags]
     const ended = runCli(words, {onStart: (started) => (child = started)})
     await until('the step is reached', async () => child?.exitCode !== null || (await condition()), 90_000, 200)
-    child?.kill('SIGKILL')
-    expect(await ended).toMatchObject({code: null})
+    child?.kill(signal)
+    return ended
   }
 
   /** The router knows a new space only by its watch. */
@@ -129,8 +129,9 @@ describe('the etcd of three masters with [tls]', () => {
 
   it('is reported while it is open, and closed by one command without a stop', async () => {
     const secure = async (...flags: string[]) => (await run('master', 'etcd', 'secure', '--yes', ...flags)).body
-    const cutShort = await secure('--undo', '--timeout', '2s')
-    expect(cutShort.error?.message).toContain('etcd now asks for no login')
+    const isPartlySwitched = async () => [1, 2].includes(await encryptedPeers())
+    const interrupted = await secureUntil(isPartlySwitched, 'SIGINT', '--undo')
+    expect(interrupted.stderr.replace(/\s+/g, ' ')).toContain('etcd now asks for no login')
     expect(await secure('--undo')).toMatchObject({data: Array(3).fill({login: false, tls: false})})
     expect(await read('http')).toEqual(['ok', 'ok', 'ok'])
     // A master that starts leaves an existing etcd as it is.
@@ -147,7 +148,10 @@ describe('the etcd of three masters with [tls]', () => {
     expect(await withPin()).toBe(false)
 
     // The command is killed while the first member restarts, and when it has told the last one to.
-    for (const switched of [1, 3]) await secureUntil(async () => (await encryptedPeers()) >= switched)
+    for (const switched of [1, 3]) {
+      const killed = await secureUntil(async () => (await encryptedPeers()) >= switched, 'SIGKILL')
+      expect(killed.code).toBeNull()
+    }
     expect(await secure()).toMatchObject({data: Array(3).fill({login: true, tls: true})})
     await expectClosed()
     await expectFollowed('after_securing')
