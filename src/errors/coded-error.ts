@@ -36,6 +36,7 @@ export class CodedError extends Error {
   /** The exit code of a command that ends with this error. */
   readonly exitCode: number
   readonly #said: Said
+  readonly #options: CodedErrorOptions
 
   constructor(errorName: ErrorName, detail: Text = '', options: CodedErrorOptions = {}) {
     super(wireMessage(errorName, detail), options.cause === undefined ? {} : {cause: options.cause})
@@ -45,6 +46,7 @@ export class CodedError extends Error {
     this.outcome = options.outcome ?? 'rejected'
     this.hint = options.hint === undefined ? undefined : String(options.hint)
     this.#said = {detail, ...(options.hint === undefined ? {} : {hint: options.hint})}
+    this.#options = options
     this.retryable = options.retryable ?? false
     this.facts = options.facts ?? {}
     this.exitCode = options.exit === undefined ? errorCodes[errorName].exit : exitCode[options.exit]
@@ -57,6 +59,11 @@ export class CodedError extends Error {
 
   get code(): number {
     return errorCodes[this.errorName].code
+  }
+
+  /** A copy that differs only in these options. */
+  with(options: CodedErrorOptions): CodedError {
+    return new CodedError(this.errorName, this.#said.detail, {...this.#options, cause: this, ...options})
   }
 }
 

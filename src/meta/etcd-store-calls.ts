@@ -4,7 +4,7 @@
  * There is one `Etcd3` client for each endpoint, so that this class can choose: it stays with an endpoint while that
  * answers, and takes the next one after a failure. etcd3's own retries and circuit breaker are off, because they send
  * writes twice and let one failing call stop all others for seconds. A call that only reads, or that may be repeated,
- * gets short attempts within its time. A call that writes gets one attempt with the whole time, and another only if the
+ * gets short attempts within its time. Any other call gets one attempt with the whole time, and another only if the
  * first was certainly not executed.
  *
  * A client keeps the token of its user. etcd3 renews an expired one, but not a JWT that has become invalid because users
@@ -84,17 +84,19 @@ export class EtcdCalls {
     this.#current = env.random.below(this.#endpoints.length)
   }
 
-  /** For a call that may be executed twice without harm. */
+  /** For a call that changes nothing that its caller has to know of. Its failure has the outcome `rejected`. */
   repeatable<T>(options: CallOptions | undefined, send: Send<T>): Promise<T> {
-    return this.#call(send, true, options)
+    return this.#call(send, 'repeatable', options)
   }
 
-  /**
-   * For a call that must not be executed twice. Its failure has the outcome `unknown`, unless it was certainly not
-   * executed.
-   */
+  /** For a write that may be executed twice without harm. Its failure has the outcome `unknown` if any attempt may have been executed. */
+  idempotent<T>(options: CallOptions | undefined, send: Send<T>): Promise<T> {
+    return this.#call(send, 'idempotent', options)
+  }
+
+  /** For a write that must not be executed twice. Its failure has the outcome `unknown`, unless it was certainly not executed. */
   once<T>(options: CallOptions | undefined, send: Send<T>): Promise<T> {
-    return this.#call(send, false, options)
+    return this.#call(send, 'once', options)
   }
 
   /** The endpoint that is expected to answer. */
@@ -189,18 +191,20 @@ export class EtcdCalls {
     return true
   }
 
-  async #call<T>(send: Send<T>, repeatable: boolean, options: CallOptions = {}): Promise<T> {
+  async #call<T>(send: Send<T>, kind: 'repeatable' | 'idempotent' | 'once', options: CallOptions = {}): Promise<T> {
     const {clock, random, log} = this.env
     const {signal, timeoutMs = callTimeoutMs} = options
     const endsAtMs = clock.nowMs() + timeoutMs
+    const unanswered = kind === 'repeatable' ? 'rejected' : 'unknown'
+    let outcome: Outcome = 'rejected'
     for (let backoffMs = backoffFirstMs; ; backoffMs = Math.min(backoffMs * 2, backoffMaxMs)) {
-      if (signal?.aborted) throw cancelled(signal, 'rejected')
-      if (this.#closed) throw unreachable('the connection to etcd is closed', 'rejected')
+      if (signal?.aborted) throw cancelled(signal, outcome)
+      if (this.#closed) throw unreachable('the connection to etcd is closed', outcome)
       const leftMs = Math.max(1, endsAtMs - clock.nowMs())
       const endpoint = this.endpoint()
       const {client, isPlain} = endpoint
       const hasLoggedIn = this.#logsIn
-      const deadline = clock.wallMs() + Math.min(leftMs, repeatable ? attemptTimeoutMs : leftMs)
+      const deadline = clock.wallMs() + Math.min(leftMs, kind === 'once' ? leftMs : attemptTimeoutMs)
       // The deadline does not bound a login that precedes the call.
       const late = new AbortController()
       const timer = clock.after(leftMs + lateMs, () => late.abort(new GRPCDeadlineExceededError('no answer in time')))
@@ -211,26 +215,26 @@ export class EtcdCalls {
         endpoint.connecting = null
         return value
       } catch (thrown) {
-        if (signal?.aborted) throw cancelled(signal, repeatable ? 'rejected' : 'unknown')
+        if (signal?.aborted) throw cancelled(signal, unanswered)
         if (this.followTls(endpoint, isPlain, thrown) && clock.nowMs() < endsAtMs) continue
         const failure = etcdFailure(thrown)
-        if (failure.kind === 'refused' && this.followLogin(failure.error.detail)) {
-          if (this.#logsIn !== hasLoggedIn && clock.nowMs() < endsAtMs) continue
+        if (failure.kind === 'refused') {
+          const hasFollowed = this.followLogin(failure.error.detail) && this.#logsIn !== hasLoggedIn
+          if (hasFollowed && clock.nowMs() < endsAtMs) continue
+          throw failure.error.with({outcome})
         }
-        if (failure.kind === 'refused') throw failure.error
         const pauseMs = backoffMs / 2 + random.below(backoffMs)
         if (failure.kind === 'staleToken') {
-          if (clock.nowMs() + pauseMs >= endsAtMs) throw failure.error
+          if (clock.nowMs() + pauseMs >= endsAtMs) throw failure.error.with({outcome})
           this.#replace(endpoint, client)
-          await clock.sleep(pauseMs, signal).catch(() => {})
-          continue
+        } else {
+          this.avoid(endpoint)
+          if (failure.reason.startsWith('no connection within')) this.#connectAgainIfDue(endpoint)
+          if (failure.executed) outcome = unanswered
+          if ((failure.executed && kind === 'once') || clock.nowMs() + pauseMs >= endsAtMs)
+            throw unreachable(`${endpoint.address}: ${failure.reason}`, outcome, thrown)
+          log.debug('meta.call.retry', {reason: `${endpoint.address}: ${failure.reason}`})
         }
-        this.avoid(endpoint)
-        if (failure.reason.startsWith('no connection within')) this.#connectAgainIfDue(endpoint)
-        const outcome = failure.executed && !repeatable ? 'unknown' : 'rejected'
-        if (outcome === 'unknown' || clock.nowMs() + pauseMs >= endsAtMs)
-          throw unreachable(`${endpoint.address}: ${failure.reason}`, outcome, thrown)
-        log.debug('meta.call.retry', {reason: `${endpoint.address}: ${failure.reason}`})
         await clock.sleep(pauseMs, signal).catch(() => {})
       }
     }

@@ -63,7 +63,7 @@ export class EtcdMaintenance {
   }
 
   async updateMember(id: string, peerURLs: string[], options?: CallOptions): Promise<void> {
-    await this.#all.repeatable(options, (etcd, limits) => etcd.cluster.memberUpdate({ID: id, peerURLs}, limits))
+    await this.#all.idempotent(options, (etcd, limits) => etcd.cluster.memberUpdate({ID: id, peerURLs}, limits))
   }
 
   async asksForLogin(options?: CallOptions): Promise<boolean> {
@@ -83,7 +83,7 @@ export class EtcdMaintenance {
   /** Gives the accounts, of which one is `root`, all rights, and turns authentication on. Several masters may do it at once. */
   async requireLogin(passwords: ReadonlyMap<string, string>, options?: CallOptions): Promise<void> {
     const isNew = (send: Send<unknown>) =>
-      this.#all.repeatable(options, send).then(
+      this.#all.idempotent(options, send).then(
         () => true,
         (thrown) => (/already exists/.test(String(thrown)) ? false : Promise.reject(thrown)),
       )
@@ -92,18 +92,18 @@ export class EtcdMaintenance {
       const user = {name, password: whole.slice(0, passwordLengthMax), options: {no_password: false}}
       if (!(await isNew((etcd, limits) => etcd.auth.userAdd(user, limits))))
         await this.setPassword(name, whole, options)
-      await this.#all.repeatable(options, (etcd, limits) => etcd.auth.userGrantRole({user: name, role: 'root'}, limits))
+      await this.#all.idempotent(options, (etcd, limits) => etcd.auth.userGrantRole({user: name, role: 'root'}, limits))
     }
-    await this.#all.repeatable(options, (etcd, limits) => etcd.auth.authEnable(limits))
+    await this.#all.idempotent(options, (etcd, limits) => etcd.auth.authEnable(limits))
   }
 
   async dropLogin(options?: CallOptions): Promise<void> {
-    await this.#all.repeatable(options, (etcd, limits) => etcd.auth.authDisable(limits))
+    await this.#all.idempotent(options, (etcd, limits) => etcd.auth.authDisable(limits))
   }
 
   async setPassword(name: string, password: string, options?: CallOptions): Promise<void> {
     const request = {name, password: password.slice(0, passwordLengthMax)}
-    await this.#all.repeatable(options, (etcd, limits) => etcd.auth.userChangePassword(request, limits))
+    await this.#all.idempotent(options, (etcd, limits) => etcd.auth.userChangePassword(request, limits))
   }
 
   /**
@@ -210,7 +210,7 @@ export class EtcdMaintenance {
       memberID: member,
       alarm: alarm === 'NOSPACE' ? 'Nospace' : 'Corrupt',
     } as const
-    await this.#all.repeatable(options, (etcd, limits) => etcd.maintenance.alarm(request, limits))
+    await this.#all.idempotent(options, (etcd, limits) => etcd.maintenance.alarm(request, limits))
   }
 
   close(): void {

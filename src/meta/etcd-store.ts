@@ -136,7 +136,7 @@ export class EtcdStore implements MetaStore {
   }
 
   async revokeLease(id: LeaseId, options?: CallOptions): Promise<void> {
-    await this.#calls.repeatable(options, (etcd, limits) =>
+    await this.#calls.idempotent(options, (etcd, limits) =>
       etcd.leaseClient.leaseRevoke({ID: id}, limits).catch((thrown: unknown) => {
         if (!(thrown instanceof EtcdLeaseInvalidError)) throw thrown
       }),

@@ -7,7 +7,7 @@
  * - A watch starts from a revision, never from "now", so no change is lost between a scan and its watch.
  *
  * There are two implementations, which pass the same contract tests: `etcd-store.ts` (an etcd) and `embedded/` (LMDB, in
- * this process). Errors: META_UNREACHABLE (outcome `unknown` for a transaction that writes), META_COMPACTED,
+ * this process). Errors: META_UNREACHABLE (outcome `unknown` for a write that may have been executed), META_COMPACTED,
  * META_REFUSED.
  */
 declare const leaseBrand: unique symbol

@@ -12,6 +12,8 @@ export interface TcpProxy {
   hold(): void
   /** Stops forwarding on current and later connections. */
   holdAll(): void
+  /** Like `holdAll`, but the current connections go on forwarding requests. */
+  holdResponses(): void
   /** Forwards everything again. */
   resume(): void
   stop(): Promise<void>
@@ -71,9 +73,15 @@ export async function startTcpProxy(target: string): Promise<TcpProxy> {
       isHeld = true
       hold()
     },
+    holdResponses() {
+      isHeld = true
+      for (const {far} of links) far.unpipe().pause()
+    },
     resume() {
       isCut = false
       isHeld = false
+      // A direction that still forwards would otherwise do so twice.
+      hold()
       for (const {near, far} of links) {
         near.pipe(far)
         far.pipe(near)
