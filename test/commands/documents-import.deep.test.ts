@@ -229,10 +229,21 @@ describe('into a space that exists', () => {
   test('a file that turns out to be cut off says what was imported of it', async () => {
     await writeFile(path('cut.json'), `[${'{"id":"cut","n":1,"v":[1,2]},\n'.repeat(10_000)}`)
     const {code, body} = await importing(path('cut.json'), '--into', 'shop/items')
-    expect([code, body.error?.hint]).toEqual([
+    expect([code, body.error?.outcome, body.error?.hint]).toEqual([
       2,
+      'unknown',
       expect.stringMatching(/^of the first 10000 rows, 10000 were imported and 0 refused/),
     ])
+  })
+
+  test.each([
+    ['unknown', 'id,n,v\nfirst,1,"[1,2]"\n'],
+    ['rejected', 'id,n,v\nfirst,one,"[1,2]"\n'],
+  ])('a failure in the second file has the outcome %s after %j', async (outcome, first) => {
+    await writeFile(path(`${outcome}.csv`), first)
+    await writeFile(path('second.csv'), 'id,colour\nsecond,red\n')
+    const {body} = await importing(path(`${outcome}.csv`), path('second.csv'), '--into', 'shop/items')
+    expect(body.error).toMatchObject({message: expect.stringContaining('colour'), outcome})
   })
 
   test('standard input must have as many rows as its vectors', async () => {

@@ -216,6 +216,25 @@ test('a space that is gone from the source is deleted', async () => {
   expect((await target.ask<unknown[] | null>('GET', '/dbs/logs/spaces')) ?? []).toEqual([])
 })
 
+test('a copy that fails halfway is reported and journalled as one that may have been done', async () => {
+  const fields = [{name: 'v', type: 'vector', dimension: 16, index: {name: 'v', type: 'FLAT'}}]
+  await source.ask('POST', '/dbs/logs/spaces', {name: 'brief', partition_num: 1, replica_num: 1, fields})
+  expect((await migrate('logs')).code).toBe(0)
+  await upsert(
+    source,
+    'logs/brief',
+    Array.from({length: items}, (_, n) => ({_id: `B${n}`, v: vector()})),
+  )
+  const copying = migrate('logs', '--rate', '100')
+  await until('a page is copied', async () => (await contentOf(target, 'logs/brief', 'B', items)).length > 0)
+  await source.ask('DELETE', '/dbs/logs/spaces/brief')
+  const copy = {what: expect.stringContaining('copy the documents of logs/brief'), outcome: 'unknown'}
+  expect((await copying).body.error).toMatchObject({outcome: 'unknown', changes: [copy]})
+  const {body} = await runJson(['audit', 'list', '--limit', '1', '--context', 'new'])
+  expect(body.data).toMatchObject([{action: 'migrate', outcome: 'unknown'}])
+  expect((await migrate('logs')).code).toBe(0)
+})
+
 test('a refused creation does not make a later space of that name its own; another metric is followed', async () => {
   const indexOf = (metric_type: string) => ({name: metric_type, type: 'FLAT', field_name: 'v', params: {metric_type}})
   const fields = [{name: 'v', type: 'vector', dimension: 16}]

@@ -137,6 +137,7 @@ export interface JsonBody {
     readonly code: string
     readonly message: string
     readonly hint: string | null
+    readonly outcome: string
     readonly exit: number
   }
 }

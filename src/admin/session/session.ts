@@ -49,6 +49,8 @@ export interface SessionOptions {
 export class Session {
   /** Aborted by an interrupt or by the command's timeout. */
   readonly signal: AbortSignal
+  /** Documents are written without a writer and its journal, so they are not among the `changes`. */
+  mayHaveWrittenDocuments = false
   readonly #deadline: CommandDeadline
   /** The server whose answer is awaited, named in the timeout error. */
   #awaited = 'the cluster'

@@ -300,7 +300,7 @@ export abstract class BaseCommand<C extends Parameters> {
     const signal = this.#session?.signal
     const cause = signal?.aborted === true && !isMoreSpecific(thrown, signal.reason) ? signal.reason : thrown
     const {error, hint} = await this.#examined(cause).catch(() => ({error: cause, hint: null}))
-    const failure = withChanges(failureOf(error, this.words), this.#session?.changes ?? [])
+    const failure = withChanges(failureOf(error, this.words), this.#session)
     await this.#host.fail(hint === null ? failure : {...failure, hint}, this.argv, this.words)
     if (this.argv.includes('--debug') && thrown instanceof Error) notify(thrown.stack ?? '')
   }

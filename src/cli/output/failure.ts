@@ -2,7 +2,7 @@
  * How a command reports an error: as text on stderr, or as the error of the JSON envelope. The exit code is the same for both.
  */
 
-import type {MadeChange} from '../../admin/session/changes/guarded-writer.js'
+import type {Session} from '../../admin/session/session.js'
 import {shortened} from '../../entity/sentence.js'
 import {CodedError} from '../../errors/coded-error.js'
 import {type ErrorName, exitCode} from '../../errors/codes.js'
@@ -47,8 +47,9 @@ export async function reportFailure(failure: Failure, argv: readonly string[], w
 }
 
 /** A failure after changes is no rejection, whatever its last error says. */
-export function withChanges(failure: Failure, changes: readonly MadeChange[]): Failure {
-  return changes.length === 0 ? failure : {...failure, outcome: 'unknown', changes}
+export function withChanges(failure: Failure, session: Session | null): Failure {
+  if (session?.changes.length) return {...failure, outcome: 'unknown', changes: session.changes}
+  return session?.mayHaveWrittenDocuments ? {...failure, outcome: 'unknown'} : failure
 }
 
 export function wantsJson(argv: readonly string[]): boolean {

@@ -35,6 +35,8 @@ export interface UpsertCallsOptions
   readonly window: UpsertWindow
   /** Called when the cluster takes nothing for a moment, with its reason. */
   onWait(reason: string): void
+  /** Called when a request was not refused, so that documents may have been written. */
+  onWrite?(): void
 }
 
 const backoffMs = {first: 250, max: 5_000}
@@ -64,11 +66,12 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
 
   /** With the account, the certificates, the signal and the clock of the session. */
   static async open<D extends SentDocument = BuiltDocument>(
-    {connections, signal, env: {clock}}: Session,
+    session: Session,
     options: Pick<UpsertCallsOptions, 'db' | 'space' | 'routers' | 'window' | 'onWait'>,
   ): Promise<UpsertCalls<D>> {
-    const {user, password, tls} = await connections.httpAccess()
-    return new UpsertCalls({...options, user, password, tls, signal, clock})
+    const {user, password, tls} = await session.connections.httpAccess()
+    const onWrite = () => (session.mayHaveWrittenDocuments = true)
+    return new UpsertCalls({...options, user, password, tls, signal: session.signal, clock: session.env.clock, onWrite})
   }
 
   /** Resolves when every document was written or refused. No id may occur twice. Errors: SERVICE_UNAVAILABLE, AUTHENTICATION_FAILED, NOT_FOUND, CANCELED. */
@@ -79,6 +82,7 @@ export class UpsertCalls<D extends SentDocument = BuiltDocument> {
     for (let pause = backoffMs.first; left.length > 0; pause = Math.min(pause * 2, backoffMs.max)) {
       const answer = await this.#send(left)
       if (answer.type === 'refused') return [...refused, ...(await this.#bisect(left, answer.reason))]
+      this.options.onWrite?.()
       if (answer.type === 'delayed') {
         await this.#wait(pause, answer.reason, beganAtMs)
         continue

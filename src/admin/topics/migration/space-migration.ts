@@ -8,7 +8,7 @@
  */
 import {isObject, stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
-import {CodedError} from '../../../errors/coded-error.js'
+import {CodedError, toCodedError} from '../../../errors/coded-error.js'
 import {objectsAmong} from '../../session/loose-json.js'
 import type {Session} from '../../session/session.js'
 import {openSpace} from '../documents/open-space.js'
@@ -112,7 +112,7 @@ export class SpaceMigration {
       if (progress.pass !== 'done' && clock.nowMs() - savedAtMs < saveEveryMs) return
       savedAtMs = clock.nowMs()
       await state.save()
-    })
+    }).catch((thrown: unknown) => Promise.reject(toCodedError(thrown).with({outcome: 'unknown'})))
   }
 
   async compare(): Promise<Comparison> {
