@@ -103,8 +103,7 @@ export class RouterRequests {
       }
     } catch (cause) {
       if (inDoubt === null || inDoubt === cause || !(cause instanceof CodedError)) throw cause
-      const {errorName, detail, retryable} = cause
-      throw new CodedError(errorName, detail, {outcome: 'unknown', facts: inDoubt.facts, retryable, cause})
+      throw cause.with({outcome: 'unknown', facts: inDoubt.facts})
     }
   }
 

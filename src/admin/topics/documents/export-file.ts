@@ -121,10 +121,7 @@ export async function exportFile(session: Session, opened: OpenSpace, options: E
       throw new CodedError(error.errorName, error.detail.replace(/: begin without a cursor/, ''), {cause: thrown, hint})
     }
     if (error.hint !== undefined && !passingErrors.includes(error.errorName)) throw thrown
-    throw new CodedError(error.errorName, error.said.detail, {
-      cause: thrown,
-      hint: sentence`to continue, run the same command with --resume`,
-    })
+    throw error.with({outcome: 'rejected', hint: sentence`to continue, run the same command with --resume`})
   } finally {
     await file.close()
     await vectors?.file.close()

@@ -67,10 +67,7 @@ export async function keepingText<T>(
   write: () => Promise<T>,
 ): Promise<T> {
   const result = await write().catch((thrown: unknown) => {
-    if (!(thrown instanceof CodedError)) throw thrown
-    const {errorName, detail, outcome, retryable} = thrown
-    const hint = sentence`your text is saved in ${path}`
-    throw new CodedError(errorName, detail, {outcome, retryable, cause: thrown, hint})
+    throw thrown instanceof CodedError ? thrown.with({hint: sentence`your text is saved in ${path}`}) : thrown
   })
   await disk.remove(path)
   return result

@@ -11,7 +11,7 @@ import {vectorFields} from '../../../engine/vectors/vector-field.js'
 import {stringifyJson} from '../../../entity/json.js'
 import {sentence, type Text} from '../../../entity/sentence.js'
 import {shellCommand} from '../../../entity/shell-word.js'
-import {CodedError, dataCorrupt, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
+import {CodedError, dataCorrupt, isError, misuse, refused, toCodedError} from '../../../errors/coded-error.js'
 import {exitCode} from '../../../errors/codes.js'
 import {PasswordHasher} from '../../../master/accounts/password.js'
 import {counted} from '../../messages/message.js'
@@ -190,11 +190,7 @@ async function noteOwned(target: Session, state: MigrationState): Promise<void> 
 }
 
 function resumable(thrown: unknown): never {
-  const {errorName, said, outcome, hint} = toCodedError(thrown)
-  if (hint !== undefined && errorName !== 'CANCELED' && errorName !== 'SERVICE_UNAVAILABLE') throw thrown
-  throw new CodedError(errorName, said.detail, {
-    outcome,
-    cause: thrown,
-    hint: sentence`to continue, run the same command again`,
-  })
+  const error = toCodedError(thrown)
+  if (error.hint !== undefined && !isError(error, 'CANCELED', 'SERVICE_UNAVAILABLE')) throw thrown
+  throw error.with({hint: sentence`to continue, run the same command again`})
 }

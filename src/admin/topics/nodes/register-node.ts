@@ -16,7 +16,7 @@ import {sentence} from '../../../entity/sentence.js'
 import type {FailServer} from '../../../entity/server.js'
 import type {Log} from '../../../env/log.js'
 import {assert} from '../../../errors/assert.js'
-import {CodedError, isError, refused} from '../../../errors/coded-error.js'
+import {isError, refused} from '../../../errors/coded-error.js'
 import type {KeyValue} from '../../../meta/store.js'
 import {httpPost} from '../../../node/http-post.js'
 import {MasterClient} from '../../../ps/server/master-client.js'
@@ -182,8 +182,7 @@ async function leaseOf(session: Session, record: KeyValue | null): Promise<Pick<
 /** If another server uses the id, the operator must settle the conflict; a retry would not help. */
 function asConflict(thrown: unknown): never {
   if (!isError(thrown, 'NODE_ID_LIVE_ELSEWHERE')) throw thrown
-  const {errorName, detail, hint = addressHint} = thrown
-  throw new CodedError(errorName, detail, {hint, exit: 'guardFailed', cause: thrown})
+  throw thrown.with({hint: thrown.said.hint ?? addressHint, exit: 'guardFailed'})
 }
 
 async function addressAtMaster(session: Session) {
