@@ -9,6 +9,7 @@ import {CodedError, refused, toCodedError} from '../../../errors/coded-error.js'
 import type {EtcdMaintenance, EtcdMember} from '../../../meta/etcd-store-maintenance.js'
 import {etcdAccounts} from '../../../node/metadata-login.js'
 import {vc128} from '../../diagnosis/faults/vc128-versions.js'
+import type {GuardedWriter} from '../../session/changes/guarded-writer.js'
 import {proposal} from '../../session/changes/proposal.js'
 import type {Session} from '../../session/session.js'
 import {collectSnapshot} from '../../snapshot/collect-snapshot.js'
@@ -67,9 +68,8 @@ export async function prepareSecuring(session: Session, isOn: boolean): Promise<
       // In this order, the signkey is never sent without encryption.
       if (changesLogin && !isOn) await writer.request({action, request: 'AuthDisable'}, () => etcd.dropLogin(call))
       for (const member of switching) {
-        const request = `MemberUpdate ${member.name} ${scheme}`
         await requireMembers(etcd, members, member, session.signal)
-          .then(() => writer.request({action, request}, () => switchMember(session, etcd, member, scheme)))
+          .then(() => switchMember(session, writer, member, scheme))
           .catch((thrown: unknown) => Promise.reject(isOn ? thrown : leftOpen(thrown, session)))
       }
       if (changesLogin && isOn)
@@ -112,15 +112,13 @@ async function requireMembers(
 }
 
 /** Takes the change back if the member does not answer in the new way in time. */
-async function switchMember({env, signal}: Session, etcd: EtcdMaintenance, member: EtcdMember, scheme: string) {
-  const {id, name, peerUrls} = member
-  const call = {signal, timeoutMs: changeTimeoutMs}
-  const switchTo = (to: string) =>
-    etcd.updateMember(
-      id,
-      peerUrls.map((url) => url.replace(/^https?:/, to)),
-      call,
-    )
+async function switchMember(session: Session, writer: GuardedWriter, {id, name, peerUrls}: EtcdMember, scheme: string) {
+  const [{env, signal}, etcd] = [session, await session.maintenance()]
+  const switchTo = (to: string) => {
+    const urls = peerUrls.map((url) => url.replace(/^https?:/, to))
+    const send = () => etcd.updateMember(id, urls, {signal, timeoutMs: changeTimeoutMs})
+    return writer.request({action, request: `MemberUpdate ${name} ${to}`}, send)
+  }
   await switchTo(scheme)
   for (const endsAtMs = env.clock.nowMs() + switchTimeoutMs; env.clock.nowMs() < endsAtMs;) {
     await env.clock.sleep(pollMs, signal)
