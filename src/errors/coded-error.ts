@@ -61,7 +61,7 @@ export class CodedError extends Error {
     return errorCodes[this.errorName].code
   }
 
-  /** A copy that differs only in these options. */
+  /** A copy with these options changed, and with this error as its cause. */
   with(options: CodedErrorOptions): CodedError {
     return new CodedError(this.errorName, this.#said.detail, {...this.#options, cause: this, ...options})
   }
