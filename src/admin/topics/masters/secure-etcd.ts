@@ -69,7 +69,7 @@ export async function prepareSecuring(session: Session, isOn: boolean): Promise<
       if (changesLogin && !isOn) await writer.request({action, request: 'AuthDisable'}, () => etcd.dropLogin(call))
       for (const member of switching) {
         await requireMembers(etcd, members, member, session.signal)
-          .then(() => switchMember(session, writer, member, scheme))
+          .then(() => switchMember({env: session.env, signal: session.signal, etcd, writer}, member, scheme))
           .catch((thrown: unknown) => Promise.reject(isOn ? thrown : leftOpen(thrown, session)))
       }
       if (changesLogin && isOn)
@@ -111,9 +111,10 @@ async function requireMembers(
   }
 }
 
+type Switching = Pick<Session, 'env' | 'signal'> & {readonly etcd: EtcdMaintenance; readonly writer: GuardedWriter}
+
 /** Takes the change back if the member does not answer in the new way in time. */
-async function switchMember(session: Session, writer: GuardedWriter, {id, name, peerUrls}: EtcdMember, scheme: string) {
-  const [{env, signal}, etcd] = [session, await session.maintenance()]
+async function switchMember({env, signal, etcd, writer}: Switching, {id, name, peerUrls}: EtcdMember, scheme: string) {
   const switchTo = (to: string) => {
     const urls = peerUrls.map((url) => url.replace(/^https?:/, to))
     const send = () => etcd.updateMember(id, urls, {signal, timeoutMs: changeTimeoutMs})
