@@ -84,7 +84,7 @@ export class EtcdCalls {
     this.#current = env.random.below(this.#endpoints.length)
   }
 
-  /** For a call that changes nothing that its caller has to know of. Its failure has the outcome `rejected`. */
+  /** For a read, or for granting or renewing a lease, which expires by itself. Its failure has the outcome `rejected`. */
   repeatable<T>(options: CallOptions | undefined, send: Send<T>): Promise<T> {
     return this.#call(send, 'repeatable', options)
   }
@@ -195,7 +195,7 @@ export class EtcdCalls {
     const {clock, random, log} = this.env
     const {signal, timeoutMs = callTimeoutMs} = options
     const endsAtMs = clock.nowMs() + timeoutMs
-    const unanswered = kind === 'repeatable' ? 'rejected' : 'unknown'
+    const outcomeIfSent = kind === 'repeatable' ? 'rejected' : 'unknown'
     let outcome: Outcome = 'rejected'
     for (let backoffMs = backoffFirstMs; ; backoffMs = Math.min(backoffMs * 2, backoffMaxMs)) {
       if (signal?.aborted) throw cancelled(signal, outcome)
@@ -215,7 +215,7 @@ export class EtcdCalls {
         endpoint.connecting = null
         return value
       } catch (thrown) {
-        if (signal?.aborted) throw cancelled(signal, unanswered)
+        if (signal?.aborted) throw cancelled(signal, outcomeIfSent)
         if (this.followTls(endpoint, isPlain, thrown) && clock.nowMs() < endsAtMs) continue
         const failure = etcdFailure(thrown)
         if (failure.kind === 'refused') {
@@ -230,7 +230,7 @@ export class EtcdCalls {
         } else {
           this.avoid(endpoint)
           if (failure.reason.startsWith('no connection within')) this.#connectAgainIfDue(endpoint)
-          if (failure.executed) outcome = unanswered
+          if (failure.executed) outcome = outcomeIfSent
           if ((failure.executed && kind === 'once') || clock.nowMs() + pauseMs >= endsAtMs)
             throw unreachable(`${endpoint.address}: ${failure.reason}`, outcome, thrown)
           log.debug('meta.call.retry', {reason: `${endpoint.address}: ${failure.reason}`})

@@ -83,20 +83,20 @@ async function executed(name: keyof typeof writes, options: CallOptions) {
   return {failure}
 }
 
-test.for(Object.keys(writes) as (keyof typeof writes)[])('%s, when it is interrupted', async (name) => {
+test.for(Object.keys(writes) as (keyof typeof writes)[])('an interrupted %s has an unknown outcome', async (name) => {
   const interrupt = new AbortController()
   const {failure} = await executed(name, {...patient, signal: interrupt.signal})
   interrupt.abort()
   expect(await failure).toMatchObject({errorName: 'CANCELED', outcome: 'unknown'})
 })
 
-test('when etcd goes down, so that the later attempts are certainly not executed', async () => {
+test('the outcome stays unknown if later attempts get no connection', async () => {
   const {failure} = await executed('dropLogin', {timeoutMs: 4_000})
   await under.proxy.stop()
   expect(await failure).toMatchObject({errorName: 'META_UNREACHABLE', outcome: 'unknown'})
 })
 
-test('when a later attempt is refused', async () => {
+test('the outcome stays unknown if a later attempt is refused', async () => {
   const {failure} = await executed('dropLogin', patient)
   under.proxy.cut()
   await direct.requireLogin(new Map([['root', 'other']]), patient)
@@ -104,14 +104,14 @@ test('when a later attempt is refused', async () => {
   expect(await failure).toMatchObject({errorName: 'META_REFUSED', outcome: 'unknown', exitCode: 5})
 })
 
-test('it succeeds if a later attempt is answered', async () => {
+test('the write succeeds if a later attempt is answered', async () => {
   const {failure} = await executed('dropLogin', patient)
   under.proxy.cut()
   under.proxy.resume()
   expect(await failure).toBeNull()
 })
 
-test('it is rejected if no attempt had a connection', async () => {
+test('the write is rejected if no attempt had a connection', async () => {
   await under.proxy.stop()
   await expect(through.dropLogin({timeoutMs: 500})).rejects.toMatchObject({outcome: 'rejected'})
 })

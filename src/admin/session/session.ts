@@ -49,7 +49,7 @@ export interface SessionOptions {
 export class Session {
   /** Aborted by an interrupt or by the command's timeout. */
   readonly signal: AbortSignal
-  /** Documents are written without a writer and its journal, so they are not among the `changes`. */
+  /** Upserts of documents are not journalled, so `changes` lacks them. If this is set, a failure has the outcome `unknown`. */
   mayHaveWrittenDocuments = false
   readonly #deadline: CommandDeadline
   /** The server whose answer is awaited, named in the timeout error. */

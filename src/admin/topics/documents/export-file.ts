@@ -121,6 +121,7 @@ export async function exportFile(session: Session, opened: OpenSpace, options: E
       throw new CodedError(error.errorName, error.detail.replace(/: begin without a cursor/, ''), {cause: thrown, hint})
     }
     if (error.hint !== undefined && !passingErrors.includes(error.errorName)) throw thrown
+    // An export changes nothing in the cluster, even if its request has timed out.
     throw error.with({outcome: 'rejected', hint: sentence`to continue, run the same command with --resume`})
   } finally {
     await file.close()
